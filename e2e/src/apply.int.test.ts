@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { etcd } from '@moult/etcd-probe/service';
 import { bakerySubnet, imageStore, Laboratory, settingsWith } from '@moult/laboratory';
-import { clusterValues } from '@moult/operator';
+import { clusterValues } from '@moult/operator/internal';
 import { workspace } from '@moult/rehearsal';
 import { expect, test } from 'vitest';
 import { defineSmallCluster } from './own-cluster/small-cluster.js';

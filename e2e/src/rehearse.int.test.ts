@@ -2,10 +2,12 @@ import { spawnSync } from 'node:child_process';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { judge, parseFinalReads, parseHistory } from '@moult/history-checker';
-import { headlineOf, type ImageFacts, parseReport, type RunReport } from '@moult/report';
+import { judge, parseHistory } from '@moult/history-checker';
+import { parseFinalReads } from '@moult/history-checker/internal';
+import { parseReport } from '@moult/report';
+import { headlineOf, type ImageFacts, type RunReport } from '@moult/report/internal';
 import { phrases } from '@moult/laboratory';
-import { onSignals } from '@moult/operator';
+import { onSignals } from '@moult/operator/internal';
 import {
   type JudgedResult,
   loadRehearsal,

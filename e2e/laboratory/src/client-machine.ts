@@ -3,7 +3,7 @@ import {
   CreateSecurityGroupCommand,
   RunInstancesCommand,
 } from '@aws-sdk/client-ec2';
-import { poll, removeResource } from '@moult/aws';
+import { poll, removeResource } from '@moult/aws/internal';
 import type { Laboratory } from './laboratory.js';
 
 /** Boot timeout (ms), sufficient on a busy host. */

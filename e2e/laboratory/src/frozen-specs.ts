@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ClusterRelease } from '@moult/cli';
-import { type ClusterDescription, type ClusterSpec, consulPeerPorts } from '@moult/cluster-stack';
+import { type ClusterDescription, type ClusterSpec, consulPeerPorts } from '@moult/cluster-stack/internal';
 import { requireCapability } from '@moult/service';
 
 /** The cluster specs whose Terraform is frozen for a release, with the names of their golden files. */

@@ -2,22 +2,22 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { GetObjectCommand, PutObjectCommand } from '@aws-sdk/client-s3';
+import { SshPool, newClients, S3Pins } from '@moult/aws';
 import {
   type Clients,
   closeClients,
   clusterInstances,
   ClusterSecrets,
-  SshPool,
   importKeyPair,
   listObjects,
   listResources,
-  newClients,
   newLoginKey,
-  S3Pins,
-} from '@moult/aws';
-import { type ClusterDescription, clusterDescriptionSchema } from '@moult/cluster-stack';
-import { LocalCloud, type StartOptions } from '@moult/local-cloud';
-import { type ObservedCluster, openForObservation } from '@moult/operator';
+} from '@moult/aws/internal';
+import { clusterDescriptionSchema } from '@moult/cluster-stack';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import { LocalCloud } from '@moult/local-cloud';
+import type { StartOptions } from '@moult/local-cloud/internal';
+import { type ObservedCluster, openForObservation } from '@moult/operator/internal';
 import { requireCapability, type ServiceDefinition } from '@moult/service';
 import { expect } from 'vitest';
 import { bakerySubnet } from './bakery.js';

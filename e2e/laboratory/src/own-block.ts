@@ -1,5 +1,5 @@
 import { createServer } from 'node:net';
-import { blocksOfThisMachine } from '@moult/local-cloud';
+import { blocksOfThisMachine } from '@moult/local-cloud/internal';
 
 /**
  * Reserves the first free `10.x` block of a range for this process, across all test suites and checkouts on this host, and returns `x`. The

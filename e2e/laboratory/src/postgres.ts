@@ -1,5 +1,5 @@
-import { poll } from '@moult/aws';
-import { postgresMember } from '@moult/postgres-probe/service';
+import { poll } from '@moult/aws/internal';
+import { postgresMember } from '@moult/postgres-probe/internal';
 import type { WriteKey } from './application.js';
 import type { Laboratory } from './laboratory.js';
 import { settingsWith } from './settings.js';

@@ -1,4 +1,4 @@
-import type { GateName, HaltCause, StepName } from '@moult/rolling-upgrade';
+import type { GateName, HaltCause, StepName } from '@moult/rolling-upgrade/internal';
 import { parseReasons, type Reason } from '@moult/service';
 import { expect } from 'vitest';
 import { phrases } from './phrases.js';

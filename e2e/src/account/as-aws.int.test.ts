@@ -10,18 +10,18 @@ import {
   DescribeImagesCommand,
   DescribeVolumesCommand,
 } from '@aws-sdk/client-ec2';
+import { newClients } from '@moult/aws';
 import {
   callerIdentity,
   type Clients,
   closeClients,
   clusterInstances,
   listResources,
-  newClients,
   poll,
   tagKeys,
-} from '@moult/aws';
+} from '@moult/aws/internal';
 import { LocalCloud } from '@moult/local-cloud';
-import { defaultStateBucket } from '@moult/operator';
+import { defaultStateBucket } from '@moult/operator/internal';
 import { parseReport } from '@moult/report';
 import {
   imageStore,

@@ -6,7 +6,7 @@ import {
   StopInstancesCommand,
   waitUntilInstanceStopped,
 } from '@aws-sdk/client-ec2';
-import { listResources, trialEnvironment } from '@moult/aws';
+import { listResources, trialEnvironment } from '@moult/aws/internal';
 import { type ExpectedHalt, expectHalt, expectReasons, phrases } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { OwnersTraffic, writesWhileOut } from './owners-traffic.js';

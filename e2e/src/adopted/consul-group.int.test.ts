@@ -5,7 +5,7 @@ import {
   DescribeInstancesCommand,
   DescribeVolumesCommand,
 } from '@aws-sdk/client-ec2';
-import { GroupSuspension } from '@moult/aws';
+import { GroupSuspension } from '@moult/aws/internal';
 import { bakerySubnet, expectReason } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { type Ended, OwnersCluster } from './owners-cluster.js';

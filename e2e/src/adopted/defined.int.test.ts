@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import type { PolicyDocument } from '@moult/aws';
+import type { PolicyDocument } from '@moult/aws/internal';
 import { PermissionAudit, phrases } from '@moult/laboratory';
 import { expect, test } from 'vitest';
 import { OwnersCluster } from './owners-cluster.js';

@@ -3,7 +3,7 @@ import { cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { DescribeImagesCommand } from '@aws-sdk/client-ec2';
-import { newLoginKey, poll, RootSshPool, SshFailed, type SshSession } from '@moult/aws';
+import { newLoginKey, poll, RootSshPool, SshFailed, type SshSession } from '@moult/aws/internal';
 import { loadDefinition } from '@moult/image-builder';
 import { bakerySubnet } from '@moult/laboratory';
 import { openCloud, provideImage, type RehearsalCloud, workspace } from '@moult/rehearsal';

@@ -1,7 +1,8 @@
 import { dirname, join } from 'node:path';
 import { ListBucketsCommand } from '@aws-sdk/client-s3';
-import { S3CurrentRun, S3Journal } from '@moult/aws';
-import { nothingYet, type Progress, replay } from '@moult/rolling-upgrade';
+import { S3Journal } from '@moult/aws';
+import { S3CurrentRun } from '@moult/aws/internal';
+import { nothingYet, type Progress, replay } from '@moult/rolling-upgrade/internal';
 import { nodeArgumentsFor, workspace } from '@moult/rehearsal';
 import { adoptingCommits } from '@moult/tools';
 import { execa } from 'execa';

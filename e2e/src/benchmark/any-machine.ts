@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { clusterInstances, type HostKey, type Pins, SshPool, type SshSession } from '@moult/aws';
+import { SshPool } from '@moult/aws';
+import { clusterInstances, type HostKey, type Pins, type SshSession } from '@moult/aws/internal';
 import { type ClusterConnection, requireCapability } from '@moult/service';
 import type { Procedure } from './nodes.js';
 

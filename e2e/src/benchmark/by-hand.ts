@@ -8,8 +8,8 @@ import {
   RunInstancesCommand,
   TerminateInstancesCommand,
 } from '@aws-sdk/client-ec2';
-import { poll, type SshSession } from '@moult/aws';
-import type { Stretch } from '@moult/report';
+import { poll, type SshSession } from '@moult/aws/internal';
+import type { Stretch } from '@moult/report/internal';
 import { processClock } from '@moult/rehearsal';
 import { instancesByNode, openSsh, type Procedure, type Roll, runAsRoot, untilVoter } from './nodes.js';
 

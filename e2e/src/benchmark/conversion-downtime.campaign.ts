@@ -1,4 +1,4 @@
-import { dataPath } from '@moult/aws';
+import { dataPath } from '@moult/aws/internal';
 import {
   askPostgres,
   foundAnew,
@@ -9,7 +9,7 @@ import {
   scripts,
 } from '@moult/laboratory';
 import { postgres } from '@moult/postgres-probe/service';
-import { secondsText } from '@moult/rolling-upgrade';
+import { secondsText } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
 import { measureDowntime } from './write-downtime.js';
 

@@ -1,4 +1,4 @@
-import type { BuildResult, LoadedDefinition } from '@moult/image-builder';
+import type { BuildResult, LoadedDefinition } from '@moult/image-builder/internal';
 import { createLocalSubnet, provideImage, type RehearsalCloud } from '@moult/rehearsal';
 
 /** Returns a function that finds or builds an image in this cloud without printing progress. All its builds share one subnet. */

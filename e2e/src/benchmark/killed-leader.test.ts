@@ -1,4 +1,4 @@
-import type { Operation } from '@moult/history-checker';
+import type { Operation } from '@moult/history-checker/internal';
 import type { TrafficRecord } from '@moult/rehearsal';
 import { expect, test } from 'vitest';
 import { costOfKill, pauseTable } from './killed-leader.js';

@@ -8,8 +8,8 @@ import {
   openThrowaway,
   readStackDescription,
   upgradeWithBackup,
-} from '@moult/operator';
-import { secondsText } from '@moult/rolling-upgrade';
+} from '@moult/operator/internal';
+import { secondsText } from '@moult/rolling-upgrade/internal';
 import {
   configOf,
   longestObservable,

@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { errorMessage, secondsText } from '@moult/rolling-upgrade';
+import { errorMessage, secondsText } from '@moult/rolling-upgrade/internal';
 import {
   defaultRehearsal,
   loadRehearsal,

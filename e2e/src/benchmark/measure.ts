@@ -10,8 +10,8 @@ import {
   removeEnvironment,
   type Throwaway,
   upgradeWithBackup,
-} from '@moult/operator';
-import { type Entry, errorMessage } from '@moult/rolling-upgrade';
+} from '@moult/operator/internal';
+import { type Entry, errorMessage } from '@moult/rolling-upgrade/internal';
 import {
   absencesOf,
   longestObservable,

@@ -1,8 +1,9 @@
 import { DescribeInstancesCommand, type Instance } from '@aws-sdk/client-ec2';
-import { clusterInstances, dial, poll, readHostKeys, type SshSession } from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
-import type { ClusterSession } from '@moult/operator';
-import type { Stretch } from '@moult/report';
+import { dial, readHostKeys } from '@moult/aws';
+import { clusterInstances, poll, type SshSession } from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import type { ClusterSession } from '@moult/operator/internal';
+import type { Stretch } from '@moult/report/internal';
 import type { RehearsedService } from '@moult/rehearsal';
 import { type ClusterConnection, requireCapability } from '@moult/service';
 

@@ -1,6 +1,6 @@
 import { cp, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { childEnvironment, findTerraform } from '@moult/operator';
+import { childEnvironment, findTerraform } from '@moult/operator/internal';
 import { execa } from 'execa';
 
 /** One node's input values for the Terraform-only configuration in `plain/main.tf`. */

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { Instance } from '@aws-sdk/client-ec2';
-import type { ClusterDescription } from '@moult/cluster-stack';
-import type { Stretch } from '@moult/report';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import type { Stretch } from '@moult/report/internal';
 import { processClock } from '@moult/rehearsal';
 import { instancesByNode, openSsh, type Procedure, type Roll, runAsRoot, untilVoter } from './nodes.js';
 import { type PlainNode, PlainTerraform } from './plain-terraform.js';

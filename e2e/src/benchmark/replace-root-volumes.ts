@@ -1,7 +1,7 @@
 import { connect } from 'node:net';
-import { poll } from '@moult/aws';
-import { consulAccess } from '@moult/consul-probe';
-import { parseEntry } from '@moult/rolling-upgrade';
+import { poll } from '@moult/aws/internal';
+import { consulAccess } from '@moult/consul-probe/internal';
+import { parseEntry } from '@moult/rolling-upgrade/internal';
 import {
   absencesOf,
   longestObservable,

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
-import { dataPath } from '@moult/aws';
+import { dataPath } from '@moult/aws/internal';
 import { imageStore, Laboratory, phrases } from '@moult/laboratory';
-import { secondsText } from '@moult/rolling-upgrade';
+import { secondsText } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
 import { loadService } from '../own-cluster/load-service.js';
 import { defineSmallCluster } from '../own-cluster/small-cluster.js';

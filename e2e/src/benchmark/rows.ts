@@ -1,4 +1,4 @@
-import { secondsText } from '@moult/rolling-upgrade';
+import { secondsText } from '@moult/rolling-upgrade/internal';
 /** The upgrade procedures that the benchmark compares. */
 export const procedures = ['by-hand', 'swap', 'replace', 'replace-root-volume', 'terraform'] as const;
 

@@ -1,4 +1,4 @@
-import type { Entry, StepName } from '@moult/rolling-upgrade';
+import type { Entry, StepName } from '@moult/rolling-upgrade/internal';
 
 /** The duration of an upgrade by category of work (ms), measured on the node that finished last. */
 export interface Split {

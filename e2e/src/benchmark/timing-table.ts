@@ -1,4 +1,4 @@
-import { secondsText } from '@moult/rolling-upgrade';
+import { secondsText } from '@moult/rolling-upgrade/internal';
 import type { Profile } from './profile-work.js';
 import { median } from './rows.js';
 import { consumers } from './time-shares.js';

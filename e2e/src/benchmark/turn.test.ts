@@ -1,4 +1,4 @@
-import type { Entry, Fact } from '@moult/rolling-upgrade';
+import type { Entry, Fact } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
 import { outOf, turnLines, turnOf } from './turn.js';
 

@@ -1,5 +1,5 @@
-import type { Stretch } from '@moult/report';
-import type { Entry } from '@moult/rolling-upgrade';
+import type { Stretch } from '@moult/report/internal';
+import type { Entry } from '@moult/rolling-upgrade/internal';
 
 /**
  * The time span of a node's replacement according to the journal: from the decision to stop it until it passed its health check (the step

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Laboratory } from '@moult/laboratory';
-import { clusterValues } from '@moult/operator';
+import { clusterValues } from '@moult/operator/internal';
 
 /** Writes twice a second during `work`, and returns the longest time without an acknowledged write (ms). */
 export async function measureDowntime(lab: Laboratory, work: () => Promise<unknown>): Promise<number> {

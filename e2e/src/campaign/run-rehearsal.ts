@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { builtInServices } from '@moult/cli';
+import { builtInServices } from '@moult/cli/internal';
 import {
   defaultRehearsal,
   outcomeSchema,

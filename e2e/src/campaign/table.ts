@@ -1,4 +1,4 @@
-import { secondsText } from '@moult/rolling-upgrade';
+import { secondsText } from '@moult/rolling-upgrade/internal';
 import type { CampaignRun } from './outcome.js';
 
 const begin = '<!-- campaign:begin -->';

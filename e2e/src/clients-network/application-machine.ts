@@ -1,7 +1,7 @@
 import { readFile, realpath } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { dirname, join, relative } from 'node:path';
-import { poll, quoted, type SshSession, upload } from '@moult/aws';
+import { poll, quoted, type SshSession, upload } from '@moult/aws/internal';
 import { workspace } from '@moult/rehearsal';
 import { execa } from 'execa';
 import { z } from 'zod';

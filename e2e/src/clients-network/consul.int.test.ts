@@ -1,5 +1,5 @@
 import { GetSubnetCidrReservationsCommand } from '@aws-sdk/client-ec2';
-import { ClusterSecrets } from '@moult/aws';
+import { ClusterSecrets } from '@moult/aws/internal';
 import { loadDefinition } from '@moult/image-builder';
 import { join } from 'node:path';
 import { bakerySubnet, expectReason } from '@moult/laboratory';

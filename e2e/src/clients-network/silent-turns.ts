@@ -1,5 +1,5 @@
-import type { Stretch } from '@moult/report';
-import type { Entry } from '@moult/rolling-upgrade';
+import type { Stretch } from '@moult/report/internal';
+import type { Entry } from '@moult/rolling-upgrade/internal';
 import { turnOf } from '../benchmark/turn.js';
 
 /**

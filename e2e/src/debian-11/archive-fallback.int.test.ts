@@ -2,9 +2,20 @@ import { randomUUID } from 'node:crypto';
 import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { checkDefinition } from '@moult/image-builder';
-import { BuildLog, containerMachine, prepareApt, provision, upload } from '@moult/image-builder/build-steps';
-import { baseImage, bootstrap, createInstallScript, openEngine } from '@moult/local-cloud/base-steps';
+import { checkDefinition } from '@moult/image-builder/internal';
+import {
+  BuildLog,
+  containerMachine,
+  prepareApt,
+  provision,
+  upload,
+} from '@moult/image-builder/internal/build-steps';
+import {
+  baseImage,
+  bootstrap,
+  createInstallScript,
+  openEngine,
+} from '@moult/local-cloud/internal/base-steps';
 import { execa } from 'execa';
 import { beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import {

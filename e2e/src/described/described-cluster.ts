@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import { DeleteVolumeCommand, TerminateInstancesCommand } from '@aws-sdk/client-ec2';
 import { describedService, loadDescription } from '@moult/described-service';
 import { bakerySubnet, imageStore, Laboratory, takeBlock } from '@moult/laboratory';
-import { noMembersSeen } from '@moult/operator';
+import { noMembersSeen } from '@moult/operator/internal';
 import type { ServiceDefinition } from '@moult/service';
 import { expect } from 'vitest';
 import { terraformVariables } from '../own-cluster/small-cluster.js';

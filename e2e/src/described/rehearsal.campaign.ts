@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { expectReason, imageStore } from '@moult/laboratory';
-import { readRehearsalRecord } from '@moult/operator';
+import { readRehearsalRecord } from '@moult/operator/internal';
 import { outcomeSchema } from '@moult/rehearsal';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { terraformVariables } from '../own-cluster/small-cluster.js';

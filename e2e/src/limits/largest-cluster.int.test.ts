@@ -11,19 +11,20 @@ import {
   TerminateInstancesCommand,
 } from '@aws-sdk/client-ec2';
 import { paginateGetParametersByPath } from '@aws-sdk/client-ssm';
+import { newClients } from '@moult/aws';
 import {
   type Clients,
   closeClients,
   clusterInstances,
   importKeyPair,
   listResources,
-  newClients,
   newLoginKey,
-} from '@moult/aws';
-import { builtInServices } from '@moult/cli';
-import { describeImage, tagList } from '@moult/image-builder';
-import { createMemoryHost, LocalCloud } from '@moult/local-cloud';
-import { buildImages, imageIdentity } from '@moult/operator';
+} from '@moult/aws/internal';
+import { builtInServices } from '@moult/cli/internal';
+import { describeImage, tagList } from '@moult/image-builder/internal';
+import { LocalCloud } from '@moult/local-cloud';
+import { createMemoryHost } from '@moult/local-cloud/internal';
+import { buildImages, imageIdentity } from '@moult/operator/internal';
 import { workspace } from '@moult/rehearsal';
 import { expect, onTestFinished, test } from 'vitest';
 

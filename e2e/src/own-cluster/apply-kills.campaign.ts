@@ -8,7 +8,7 @@ import {
   settingsWith,
   type TypedEnd,
 } from '@moult/laboratory';
-import { clusterValues } from '@moult/operator';
+import { clusterValues } from '@moult/operator/internal';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createSmallCluster } from './small-cluster.js';
 import { TeamFolder } from './team-folder.js';

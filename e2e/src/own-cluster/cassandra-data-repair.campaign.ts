@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { RebootInstancesCommand } from '@aws-sdk/client-ec2';
-import { removeResource } from '@moult/aws';
+import { removeResource } from '@moult/aws/internal';
 import { bakerySubnet, expectReason, imageStore, Laboratory } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { CassandraApplication } from './cassandra-application.js';

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DescribeVolumesCommand } from '@aws-sdk/client-ec2';
-import { removeResource } from '@moult/aws';
+import { removeResource } from '@moult/aws/internal';
 import { imageStore, Laboratory } from '@moult/laboratory';
 import { type ClusterConnection, requireCapability } from '@moult/service';
 import { afterAll, beforeAll, expect, test } from 'vitest';

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { expectReason, type Laboratory } from '@moult/laboratory';
-import { MemberSession, memberRoute, secretOf } from '@moult/member-probe';
+import { MemberSession, memberRoute, secretOf } from '@moult/member-probe/internal';
 import type { ClusterConnection, ServiceDefinition } from '@moult/service';
 import cassandra from 'cassandra-driver';
 import { MongoClient } from 'mongodb';

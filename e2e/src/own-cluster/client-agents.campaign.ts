@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { removeResource } from '@moult/aws';
+import { removeResource } from '@moult/aws/internal';
 import { imageStore, Laboratory } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { AdvisedCluster, findNext } from './advised-cluster.js';

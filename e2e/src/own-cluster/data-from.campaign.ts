@@ -13,11 +13,11 @@ import {
   RevokeSecurityGroupEgressCommand,
 } from '@aws-sdk/client-ec2';
 import { ListObjectsV2Command } from '@aws-sdk/client-s3';
-import { clusterInstances, ClusterSecrets, listResources, tagKeys, tagOf } from '@moult/aws';
-import { etcdMember } from '@moult/etcd-probe';
+import { clusterInstances, ClusterSecrets, listResources, tagKeys, tagOf } from '@moult/aws/internal';
+import { etcdMember } from '@moult/etcd-probe/internal';
 import { etcd } from '@moult/etcd-probe/service';
 import { bakerySubnet, imageStore, Laboratory, takeBlock } from '@moult/laboratory';
-import { clusterValues, listClusterResources, resourceLines } from '@moult/operator';
+import { clusterValues, listClusterResources, resourceLines } from '@moult/operator/internal';
 import { requireCapability } from '@moult/service';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';

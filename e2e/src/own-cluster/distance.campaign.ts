@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
-import { builtInServices } from '@moult/cli';
+import { builtInServices } from '@moult/cli/internal';
 import { bakerySubnet, imageStore, Laboratory, phrases, takeBlock } from '@moult/laboratory';
-import { clusterValues } from '@moult/operator';
+import { clusterValues } from '@moult/operator/internal';
 import { expect, test } from 'vitest';
 import { packagedVersions, terraformVariables } from './small-cluster.js';
 import { TeamFolder } from './team-folder.js';

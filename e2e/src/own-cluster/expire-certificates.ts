@@ -1,4 +1,4 @@
-import { ClusterSecrets, parameterFolders } from '@moult/aws';
+import { ClusterSecrets, parameterFolders } from '@moult/aws/internal';
 import type { Laboratory } from '@moult/laboratory';
 import { requireCapability, type ServiceDefinition } from '@moult/service';
 

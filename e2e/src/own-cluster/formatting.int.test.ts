@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { DeleteTagsCommand, DescribeVolumesCommand, RebootInstancesCommand } from '@aws-sdk/client-ec2';
 import { etcd } from '@moult/etcd-probe/service';
 import { expectHalt, expectReason, imageStore, Laboratory } from '@moult/laboratory';
-import { clusterValues } from '@moult/operator';
+import { clusterValues } from '@moult/operator/internal';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { defineSmallCluster } from './small-cluster.js';
 import { builtMoult, TeamFolder } from './team-folder.js';

@@ -1,7 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { removeResource } from '@moult/aws';
+import { removeResource } from '@moult/aws/internal';
 import { etcd } from '@moult/etcd-probe/service';
 import { imageStore, Laboratory } from '@moult/laboratory';
 import { execa } from 'execa';

@@ -1,7 +1,7 @@
-import { removeResource } from '@moult/aws';
+import { removeResource } from '@moult/aws/internal';
 import { etcd } from '@moult/etcd-probe/service';
 import { imageStore, Laboratory } from '@moult/laboratory';
-import { clusterValues } from '@moult/operator';
+import { clusterValues } from '@moult/operator/internal';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { defineSmallCluster } from './small-cluster.js';
 import { TeamFolder } from './team-folder.js';

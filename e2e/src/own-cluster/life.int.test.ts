@@ -7,10 +7,10 @@ import {
   TerminateInstancesCommand,
   waitUntilInstanceTerminated,
 } from '@aws-sdk/client-ec2';
-import { clusterInstances, listResources } from '@moult/aws';
+import { clusterInstances, listResources } from '@moult/aws/internal';
 import { etcd } from '@moult/etcd-probe/service';
 import { bakerySubnet, Laboratory } from '@moult/laboratory';
-import { clusterValues } from '@moult/operator';
+import { clusterValues } from '@moult/operator/internal';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { firstSteps, TeamFolder } from './team-folder.js';
 

@@ -1,4 +1,4 @@
-import { builtInServices } from '@moult/cli';
+import { builtInServices } from '@moult/cli/internal';
 import type { ServiceDefinition } from '@moult/service';
 
 /** Loads a built-in service. Throws if none has this name. */

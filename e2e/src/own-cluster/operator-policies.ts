@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { PolicyDocument } from '@moult/aws';
+import type { PolicyDocument } from '@moult/aws/internal';
 
 /** The commands that the manual leaves to an administrator, or that call no AWS API. */
 const unrestricted = new Set([

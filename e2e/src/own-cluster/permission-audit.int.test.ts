@@ -4,9 +4,11 @@ import {
   CreateVpcCommand,
   DeleteVolumeCommand,
 } from '@aws-sdk/client-ec2';
-import { closeClients, newClients, operatorPolicy } from '@moult/aws';
+import { newClients, operatorPolicy } from '@moult/aws';
+import { closeClients } from '@moult/aws/internal';
 import { listDenials, PermissionAudit } from '@moult/laboratory';
-import { type CallRecord, createMemoryHost, LocalCloud } from '@moult/local-cloud';
+import { LocalCloud } from '@moult/local-cloud';
+import { type CallRecord, createMemoryHost } from '@moult/local-cloud/internal';
 import { expect, onTestFinished, test, TestRunner, vi } from 'vitest';
 
 const location = { accountId: '123456789012', region: 'us-east-1' };

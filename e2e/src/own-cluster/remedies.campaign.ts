@@ -1,6 +1,6 @@
-import { builtInServices } from '@moult/cli';
+import { builtInServices } from '@moult/cli/internal';
 import { bakerySubnet, expectReason, imageStore, Laboratory } from '@moult/laboratory';
-import { clusterValues } from '@moult/operator';
+import { clusterValues } from '@moult/operator/internal';
 import { requireCapability, type ServiceDefinition } from '@moult/service';
 import { expect, test } from 'vitest';
 import { expireCertificates } from './expire-certificates.js';

@@ -1,7 +1,7 @@
 import { DeleteVolumeCommand, TerminateInstancesCommand } from '@aws-sdk/client-ec2';
-import { builtInServices } from '@moult/cli';
+import { builtInServices } from '@moult/cli/internal';
 import { expectReason, imageStore, Laboratory } from '@moult/laboratory';
-import { clusterValues } from '@moult/operator';
+import { clusterValues } from '@moult/operator/internal';
 import type { ServiceDefinition } from '@moult/service';
 import { expect, test } from 'vitest';
 import { commandsOf, createSmallCluster } from './small-cluster.js';

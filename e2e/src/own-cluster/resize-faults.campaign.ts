@@ -1,8 +1,8 @@
 import { dirname } from 'node:path';
-import { removeResource } from '@moult/aws';
+import { removeResource } from '@moult/aws/internal';
 import { etcd } from '@moult/etcd-probe/service';
 import { imageStore, Laboratory, takeBlock } from '@moult/laboratory';
-import { clusterValues } from '@moult/operator';
+import { clusterValues } from '@moult/operator/internal';
 import { expect, test } from 'vitest';
 import { defineSmallCluster, packagedVersions, terraformVariables } from './small-cluster.js';
 import { TeamFolder } from './team-folder.js';

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DescribeVolumesCommand } from '@aws-sdk/client-ec2';
-import { builtInServices } from '@moult/cli';
+import { builtInServices } from '@moult/cli/internal';
 import { expectReason, imageStore, Laboratory } from '@moult/laboratory';
-import { clusterValues } from '@moult/operator';
+import { clusterValues } from '@moult/operator/internal';
 import type { ServiceDefinition } from '@moult/service';
 import { expect, test } from 'vitest';
 import { defineSmallCluster } from './small-cluster.js';

@@ -1,8 +1,8 @@
 import { DescribeSnapshotsCommand, DescribeVolumesCommand } from '@aws-sdk/client-ec2';
-import { ClusterSecrets, removeResource } from '@moult/aws';
-import { builtInServices } from '@moult/cli';
+import { ClusterSecrets, removeResource } from '@moult/aws/internal';
+import { builtInServices } from '@moult/cli/internal';
 import { expectReason, imageStore, Laboratory, phrases } from '@moult/laboratory';
-import { clusterValues } from '@moult/operator';
+import { clusterValues } from '@moult/operator/internal';
 import type { ServiceDefinition } from '@moult/service';
 import { expect, test } from 'vitest';
 import { commandsOf, createSmallCluster } from './small-cluster.js';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ClusterSecrets } from '@moult/aws';
+import { ClusterSecrets } from '@moult/aws/internal';
 import type { Laboratory } from '@moult/laboratory';
 import {
   type ClientCredentials,

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { removeResource } from '@moult/aws';
-import { builtInServices } from '@moult/cli';
+import { removeResource } from '@moult/aws/internal';
+import { builtInServices } from '@moult/cli/internal';
 import { expectReason, imageStore, Laboratory, phrases } from '@moult/laboratory';
-import { clusterValues } from '@moult/operator';
+import { clusterValues } from '@moult/operator/internal';
 import { requireCapability, type ServiceDefinition } from '@moult/service';
 import { expect, test } from 'vitest';
 import { commandsOf, createSmallCluster, defineSmallCluster } from './small-cluster.js';

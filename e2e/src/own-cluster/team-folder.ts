@@ -1,7 +1,7 @@
 import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import type { PolicyDocument } from '@moult/aws';
+import type { PolicyDocument } from '@moult/aws/internal';
 import { PermissionAudit } from '@moult/laboratory';
 import { bundleMoult } from '@moult/tools';
 import { execa } from 'execa';

@@ -1,6 +1,6 @@
 import { createRequire } from 'node:module';
 import { askPostgres, type Laboratory, leaderOfPostgres } from '@moult/laboratory';
-import type { ProblemKind } from '@moult/rolling-upgrade';
+import type { ProblemKind } from '@moult/rolling-upgrade/internal';
 import type { TeamFolder } from './team-folder.js';
 
 /** The mount point of a node's data volume. */

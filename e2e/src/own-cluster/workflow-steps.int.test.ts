@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { newLoginKey } from '@moult/aws';
+import { newLoginKey } from '@moult/aws/internal';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { GitHubRunner, type JobResult } from './github-runner.js';

@@ -1,10 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { DescribeSecurityGroupRulesCommand, ModifySecurityGroupRulesCommand } from '@aws-sdk/client-ec2';
-import { clusterInstances, type PolicyDocument } from '@moult/aws';
+import { clusterInstances, type PolicyDocument } from '@moult/aws/internal';
 import { etcd } from '@moult/etcd-probe/service';
 import { bakerySubnet, Laboratory, takeBlock } from '@moult/laboratory';
-import { clusterValues } from '@moult/operator';
+import { clusterValues } from '@moult/operator/internal';
 import { expect, test } from 'vitest';
 import { GitHubRunner, type JobResult } from './github-runner.js';
 import { terraformVariables } from './small-cluster.js';

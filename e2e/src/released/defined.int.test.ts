@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { removeResource } from '@moult/aws';
+import { removeResource } from '@moult/aws/internal';
 import { etcd } from '@moult/etcd-probe/service';
 import { bakerySubnet, expectHalt, Laboratory, takeBlock } from '@moult/laboratory';
-import { clusterValues } from '@moult/operator';
+import { clusterValues } from '@moult/operator/internal';
 import { checkOut, definingCommits, recordCloud, recordFixture, root, scrub } from '@moult/tools';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { terraformVariables } from '../own-cluster/small-cluster.js';

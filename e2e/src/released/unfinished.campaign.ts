@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { etcd } from '@moult/etcd-probe/service';
 import { bakerySubnet, expectHalt, expectReason, Laboratory, phrases } from '@moult/laboratory';
-import { clusterValues } from '@moult/operator';
+import { clusterValues } from '@moult/operator/internal';
 import { checkOut, root } from '@moult/tools';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { z } from 'zod';

@@ -1,10 +1,11 @@
 import { join } from 'node:path';
 import { DescribeInstancesCommand } from '@aws-sdk/client-ec2';
-import { S3CurrentRun, S3Journal } from '@moult/aws';
+import { S3Journal } from '@moult/aws';
+import { S3CurrentRun } from '@moult/aws/internal';
 import { consulService } from '@moult/cli';
 import { bakerySubnet, Laboratory, scripts, takeBlock } from '@moult/laboratory';
-import { clusterValues } from '@moult/operator';
-import { nothingYet, type Progress, replay } from '@moult/rolling-upgrade';
+import { clusterValues } from '@moult/operator/internal';
+import { nothingYet, type Progress, replay } from '@moult/rolling-upgrade/internal';
 import { checkOut, type Checkout, recordCloud, recordFixture, releasedCommits, root } from '@moult/tools';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';

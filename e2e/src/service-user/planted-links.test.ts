@@ -2,8 +2,8 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { builtInServices } from '@moult/cli';
-import { RootFolder } from '@moult/guest-files/root-folder';
+import { builtInServices } from '@moult/cli/internal';
+import { RootFolder } from '@moult/guest-files/internal/root-folder';
 import type { NodeScript, ServiceDefinition } from '@moult/service';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 

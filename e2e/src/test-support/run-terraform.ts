@@ -1,4 +1,4 @@
-import { findTerraform } from '@moult/operator';
+import { findTerraform } from '@moult/operator/internal';
 import { execa } from 'execa';
 
 /** A Terraform configuration that Moult did not generate. */

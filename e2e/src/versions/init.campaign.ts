@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { clusterInstances } from '@moult/aws';
+import { clusterInstances } from '@moult/aws/internal';
 import { etcd } from '@moult/etcd-probe/service';
 import { bakerySubnet, Laboratory } from '@moult/laboratory';
-import { clusterValues } from '@moult/operator';
+import { clusterValues } from '@moult/operator/internal';
 import { expect, test } from 'vitest';
 import { terraformVariables } from '../own-cluster/small-cluster.js';
 import { TeamFolder } from '../own-cluster/team-folder.js';

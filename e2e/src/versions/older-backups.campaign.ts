@@ -1,5 +1,5 @@
 import { bakerySubnet, imageStore, Laboratory } from '@moult/laboratory';
-import { clusterValues } from '@moult/operator';
+import { clusterValues } from '@moult/operator/internal';
 import { expect, test } from 'vitest';
 import { loadService } from '../own-cluster/load-service.js';
 import { defineSmallCluster } from '../own-cluster/small-cluster.js';

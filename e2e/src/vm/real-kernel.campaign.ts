@@ -17,11 +17,11 @@ import {
   markEmpty,
   readFormatStage,
   withdrawInitialise,
-} from '@moult/aws';
-import { assignAddress, launchNode, runAsRoot } from '@moult/guest-files/node';
-import { startTestbed, type Testbed } from '@moult/guest-files/testbed';
-import { wholeCleanScript } from '@moult/image-builder/build-steps';
-import { baseImageId } from '@moult/local-cloud';
+} from '@moult/aws/internal';
+import { assignAddress, launchNode, runAsRoot } from '@moult/guest-files/internal/node';
+import { startTestbed, type Testbed } from '@moult/guest-files/internal/testbed';
+import { wholeCleanScript } from '@moult/image-builder/internal/build-steps';
+import { baseImageId } from '@moult/local-cloud/internal';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { type Disk, type Guest, provideDisk } from './test-support/disk.js';

@@ -7,7 +7,7 @@ import {
   type ReservedSettings,
   settingProblems,
   withSource,
-} from '@moult/guest-files/cluster';
+} from '@moult/guest-files/internal/cluster';
 import {
   denyRoleFiles,
   guestFiles,
@@ -17,12 +17,8 @@ import {
   guestUnits,
   runAsProgram,
 } from '@moult/guest-files/edition-1';
-import {
-  type ImageDefinitionInput,
-  recipeFolder,
-  type ServiceImageRequest,
-  type ServiceImages,
-} from '@moult/image-builder';
+import type { ImageDefinitionInput, ServiceImages } from '@moult/image-builder';
+import { recipeFolder, type ServiceImageRequest } from '@moult/image-builder/internal';
 import { cassandraSource } from './sources.js';
 
 const folder = recipeFolder(import.meta.dirname);

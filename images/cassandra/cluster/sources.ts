@@ -1,4 +1,4 @@
-import type { Source } from '@moult/image-builder';
+import type { Source } from '@moult/image-builder/internal';
 import { libraries4 } from './libraries-4.1.js';
 import { libraries5 } from './libraries-5.0.js';
 

@@ -1,4 +1,4 @@
-import { checkDefinition } from '@moult/image-builder';
+import { checkDefinition } from '@moult/image-builder/internal';
 import { expect, test } from 'vitest';
 import { images } from '../cluster/index.js';
 

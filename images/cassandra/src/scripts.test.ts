@@ -11,7 +11,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { RootFolder, runAsText } from '@moult/guest-files/root-folder';
+import { RootFolder, runAsText } from '@moult/guest-files/internal/root-folder';
 import { shellViolations } from '@moult/guest-files/shell-rules';
 import { expect, onTestFinished, test } from 'vitest';
 

@@ -1,4 +1,4 @@
-import type { ServiceImageRequest } from '@moult/image-builder';
+import type { ServiceImageRequest } from '@moult/image-builder/internal';
 
 type Settings = ServiceImageRequest['settings'];
 type Value = Settings[string];

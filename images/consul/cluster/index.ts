@@ -6,8 +6,9 @@ import {
   type ReservedSettings,
   settingProblems,
   versionProblems,
-} from '@moult/guest-files/cluster';
-import { recipeFolder, type ServiceImages } from '@moult/image-builder';
+} from '@moult/guest-files/internal/cluster';
+import type { ServiceImages } from '@moult/image-builder';
+import { recipeFolder } from '@moult/image-builder/internal';
 import { flattenBlocks, nestBlocks } from './blocks.js';
 import { consulImage } from '../recipe/index.js';
 

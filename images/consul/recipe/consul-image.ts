@@ -7,13 +7,8 @@ import {
   guestUnits,
   runAsProgram,
 } from '@moult/guest-files/edition-1';
-import {
-  defineImage,
-  type ImageDefinitionInput,
-  recipeFolder,
-  type Source,
-  type SourceVariant,
-} from '@moult/image-builder';
+import { defineImage, type ImageDefinitionInput } from '@moult/image-builder';
+import { recipeFolder, type Source, type SourceVariant } from '@moult/image-builder/internal';
 import { debianConsul } from './consul-sources.js';
 import { hashicorpRelease } from './hashicorp-release.js';
 

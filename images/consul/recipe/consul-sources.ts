@@ -1,4 +1,4 @@
-import type { SourceVariant } from '@moult/image-builder';
+import type { SourceVariant } from '@moult/image-builder/internal';
 
 /**
  * Debian's only Consul package, the fallback when HashiCorp's archive is unreachable. The build reports the fallback, because an upgrade

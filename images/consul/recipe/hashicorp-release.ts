@@ -1,4 +1,4 @@
-import type { PublishedRelease } from '@moult/image-builder';
+import type { PublishedRelease } from '@moult/image-builder/internal';
 import { hashicorpKey } from './hashicorp-key.js';
 
 /** The download of a HashiCorp product for x86-64, with its signed checksum list. The version may begin with `v`, like its Git tag. */

@@ -1,2 +1,1 @@
-export { consulImage, type ConsulImageOptions } from './consul-image.js';
-export { debianConsul, hashicorpConsul } from './consul-sources.js';
+export { consulImage } from './consul-image.js';

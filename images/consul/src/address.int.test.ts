@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { UnassignPrivateIpAddressesCommand } from '@aws-sdk/client-ec2';
-import { connect, SshFailed } from '@moult/aws';
-import { bake, startTestbed, type Testbed } from '@moult/guest-files/testbed';
-import { assignAddress, interfaceOf, launchNode, type TestNode } from '@moult/guest-files/node';
+import { connect, SshFailed } from '@moult/aws/internal';
+import { bake, startTestbed, type Testbed } from '@moult/guest-files/internal/testbed';
+import { assignAddress, interfaceOf, launchNode, type TestNode } from '@moult/guest-files/internal/node';
 import { loadDefinition } from '@moult/image-builder';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { eventually } from './testing/cluster.js';

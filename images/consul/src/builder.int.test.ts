@@ -1,6 +1,7 @@
 import { join } from 'node:path';
-import { bake, startTestbed, type Testbed } from '@moult/guest-files/testbed';
-import { findMarked, loadDefinition, type LoadedDefinition, type RefusalKind } from '@moult/image-builder';
+import { bake, startTestbed, type Testbed } from '@moult/guest-files/internal/testbed';
+import { loadDefinition } from '@moult/image-builder';
+import { findMarked, type LoadedDefinition, type RefusalKind } from '@moult/image-builder/internal';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
 import { expectNothingLeft } from './testing/expect-nothing-left.js';
 import { killPoints } from './testing/killed-build.js';

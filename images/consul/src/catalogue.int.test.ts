@@ -7,17 +7,16 @@ import {
   StopInstancesCommand,
   TerminateInstancesCommand,
 } from '@aws-sdk/client-ec2';
-import { findImage } from '@moult/aws';
-import { bake, startTestbed, type Testbed } from '@moult/guest-files/testbed';
+import { findImage } from '@moult/aws/internal';
+import { bake, startTestbed, type Testbed } from '@moult/guest-files/internal/testbed';
+import { loadDefinition, prune } from '@moult/image-builder';
 import {
   changeStatus,
   listImages,
-  loadDefinition,
-  prune,
   type ImageStatus,
   type LoadedDefinition,
   type RefusalKind,
-} from '@moult/image-builder';
+} from '@moult/image-builder/internal';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { eventually } from './testing/cluster.js';
 import { inventory } from './testing/nothing-left.js';

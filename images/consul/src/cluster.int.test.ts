@@ -1,7 +1,8 @@
 import { join } from 'node:path';
-import { bake, startTestbed, type Testbed } from '@moult/guest-files/testbed';
-import { launchNode, type TestNode } from '@moult/guest-files/node';
-import { loadDefinition, type BuildResult } from '@moult/image-builder';
+import { bake, startTestbed, type Testbed } from '@moult/guest-files/internal/testbed';
+import { launchNode, type TestNode } from '@moult/guest-files/internal/node';
+import { loadDefinition } from '@moult/image-builder';
+import type { BuildResult } from '@moult/image-builder/internal';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ask, createCluster, eventually, type TestCluster } from './testing/cluster.js';
 

@@ -10,7 +10,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { RootFolder, runAsText } from '@moult/guest-files/root-folder';
+import { RootFolder, runAsText } from '@moult/guest-files/internal/root-folder';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 
 const script = join(import.meta.dirname, '../recipe/files/lib/consul-configure');

@@ -1,11 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import { execFileSync, spawn } from 'node:child_process';
 import { join } from 'node:path';
-import { poll } from '@moult/aws';
-import { bake, startTestbed, type Testbed } from '@moult/guest-files/testbed';
-import { attachVolume, createVolume, launchNode, type TestNode } from '@moult/guest-files/node';
-import { expectRefusal, spoiled } from '@moult/guest-files/planted-fault';
-import { buildDockerImage, loadDefinition, type LoadedDefinition } from '@moult/image-builder';
+import { poll } from '@moult/aws/internal';
+import { bake, startTestbed, type Testbed } from '@moult/guest-files/internal/testbed';
+import { attachVolume, createVolume, launchNode, type TestNode } from '@moult/guest-files/internal/node';
+import { expectRefusal, spoiled } from '@moult/guest-files/internal/planted-fault';
+import { loadDefinition } from '@moult/image-builder';
+import { buildDockerImage, type LoadedDefinition } from '@moult/image-builder/internal';
 import { GenericContainer, Wait } from 'testcontainers';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { baseOfRelease } from './testing/base-of-release.js';

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
-import { startTestbed, type Testbed } from '@moult/guest-files/testbed';
-import { changeStatus, prune, type BuildResult, type RefusalKind } from '@moult/image-builder';
+import { startTestbed, type Testbed } from '@moult/guest-files/internal/testbed';
+import { prune } from '@moult/image-builder';
+import { changeStatus, type BuildResult, type RefusalKind } from '@moult/image-builder/internal';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { command, commandLine, type CommandEnd } from './testing/command-line.js';
 import { stepsBeforePublishing } from './testing/killed-build.js';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { bake, startTestbed, type Testbed } from '@moult/guest-files/testbed';
+import { bake, startTestbed, type Testbed } from '@moult/guest-files/internal/testbed';
 import {
   assignAddress,
   attachVolume,
@@ -7,7 +7,7 @@ import {
   launchNode,
   retag,
   type TestNode,
-} from '@moult/guest-files/node';
+} from '@moult/guest-files/internal/node';
 import { loadDefinition } from '@moult/image-builder';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { eventually } from './testing/cluster.js';

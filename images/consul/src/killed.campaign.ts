@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { startTestbed, type Testbed } from '@moult/guest-files/testbed';
+import { startTestbed, type Testbed } from '@moult/guest-files/internal/testbed';
 import { afterAll, beforeAll, test } from 'vitest';
 import { expectNothingLeft } from './testing/expect-nothing-left.js';
 import { killPoints } from './testing/killed-build.js';

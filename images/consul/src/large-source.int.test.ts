@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { bake, startTestbed } from '@moult/guest-files/testbed';
+import { bake, startTestbed } from '@moult/guest-files/internal/testbed';
 import { loadDefinition } from '@moult/image-builder';
 import { expect, test } from 'vitest';
 

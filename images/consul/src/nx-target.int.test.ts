@@ -1,6 +1,7 @@
 import { join } from 'node:path';
-import { bake, startTestbed, type Testbed } from '@moult/guest-files/testbed';
-import { loadDefinition, type BuildResult } from '@moult/image-builder';
+import { bake, startTestbed, type Testbed } from '@moult/guest-files/internal/testbed';
+import { loadDefinition } from '@moult/image-builder';
+import type { BuildResult } from '@moult/image-builder/internal';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { command } from './testing/command-line.js';
 

@@ -1,4 +1,4 @@
-import type { LoadedDefinition, SourceVariant } from '@moult/image-builder';
+import type { LoadedDefinition, SourceVariant } from '@moult/image-builder/internal';
 
 /**
  * The Consul version to upgrade from, by the target image's version. Each has one source and no fallback: 1.9.17 to 1.8.7 would be a

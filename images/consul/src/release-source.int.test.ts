@@ -2,16 +2,12 @@ import { createHash } from 'node:crypto';
 import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { bake, startTestbed, type Testbed } from '@moult/guest-files/testbed';
-import { serveRelease, type ReleaseFolder } from '@moult/guest-files/release-folder';
-import {
-  loadDefinition,
-  type LoadedDefinition,
-  type SourceVariant,
-  withServiceVersion,
-} from '@moult/image-builder';
+import { bake, startTestbed, type Testbed } from '@moult/guest-files/internal/testbed';
+import { serveRelease, type ReleaseFolder } from '@moult/guest-files/internal/release-folder';
+import { loadDefinition } from '@moult/image-builder';
+import { type LoadedDefinition, type SourceVariant, withServiceVersion } from '@moult/image-builder/internal';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { debianConsul } from '../recipe/index.js';
+import { debianConsul } from '../recipe/consul-sources.js';
 import { inventory } from './testing/nothing-left.js';
 import { zippedConsul } from './testing/zipped-consul.js';
 

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { bake, putSecret, startTestbed, type Testbed } from '@moult/guest-files/testbed';
-import { launchNode, retag, type TestNode } from '@moult/guest-files/node';
+import { bake, putSecret, startTestbed, type Testbed } from '@moult/guest-files/internal/testbed';
+import { launchNode, retag, type TestNode } from '@moult/guest-files/internal/node';
 import { loadDefinition } from '@moult/image-builder';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { newAuthority } from './testing/certificates.js';

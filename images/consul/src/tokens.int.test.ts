@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
-import { bake, startTestbed, type Testbed } from '@moult/guest-files/testbed';
-import type { TestNode } from '@moult/guest-files/node';
+import { bake, startTestbed, type Testbed } from '@moult/guest-files/internal/testbed';
+import type { TestNode } from '@moult/guest-files/internal/node';
 import { loadDefinition } from '@moult/image-builder';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { newAuthority } from './testing/certificates.js';

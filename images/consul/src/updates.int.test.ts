@@ -1,6 +1,7 @@
 import { DescribeImagesCommand } from '@aws-sdk/client-ec2';
-import { bake, startTestbed } from '@moult/guest-files/testbed';
-import { checkDefinition, type ImageDefinitionInput } from '@moult/image-builder';
+import { bake, startTestbed } from '@moult/guest-files/internal/testbed';
+import type { ImageDefinitionInput } from '@moult/image-builder';
+import { checkDefinition } from '@moult/image-builder/internal';
 import { expect, test } from 'vitest';
 import { images } from '../cluster/index.js';
 

@@ -1,5 +1,6 @@
 import type { ImageDefinitionInput } from '@moult/image-builder';
-import { consulImage, debianConsul, hashicorpConsul } from '@moult/consul-images/shared-2';
+import { consulImage } from '@moult/consul-images/shared-2';
+import { debianConsul, hashicorpConsul } from '@moult/consul-images/internal';
 
 /** Consul on Debian 11. */
 export const image: ImageDefinitionInput = consulImage({

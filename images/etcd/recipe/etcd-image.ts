@@ -6,7 +6,8 @@ import {
   guestPackages,
   guestUnits,
 } from '@moult/guest-files/edition-1';
-import { defineImage, type ImageDefinitionInput, recipeFolder, type Source } from '@moult/image-builder';
+import { defineImage, type ImageDefinitionInput } from '@moult/image-builder';
+import { recipeFolder, type Source } from '@moult/image-builder/internal';
 import { debianEtcd, type EtcdSources } from './etcd-sources.js';
 
 /** The values that differ between versions of the etcd image. */

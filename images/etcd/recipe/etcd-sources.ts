@@ -1,4 +1,4 @@
-import type { SourceVariant } from '@moult/image-builder';
+import type { SourceVariant } from '@moult/image-builder/internal';
 
 /** The sources of the etcd server and of etcdctl, which Debian packages separately. */
 export interface EtcdSources {

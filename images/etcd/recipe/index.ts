@@ -1,2 +1,1 @@
-export { etcdFolder, etcdImage, type EtcdImageOptions } from './etcd-image.js';
-export { debianEtcd, type EtcdSources } from './etcd-sources.js';
+export { etcdImage } from './etcd-image.js';

@@ -1,7 +1,8 @@
 import { join } from 'node:path';
-import { bake, startTestbed, type Testbed } from '@moult/guest-files/testbed';
-import { expectRefusal } from '@moult/guest-files/planted-fault';
-import { loadDefinition, type LoadedDefinition } from '@moult/image-builder';
+import { bake, startTestbed, type Testbed } from '@moult/guest-files/internal/testbed';
+import { expectRefusal } from '@moult/guest-files/internal/planted-fault';
+import { loadDefinition } from '@moult/image-builder';
+import type { LoadedDefinition } from '@moult/image-builder/internal';
 import { afterAll, beforeAll, test } from 'vitest';
 import { faults } from './testing/faults.js';
 

@@ -1,11 +1,12 @@
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { bake, startTestbed, type Testbed } from '@moult/guest-files/testbed';
-import { serveRelease } from '@moult/guest-files/release-folder';
-import { loadDefinition, type BuildResult, type LoadedDefinition } from '@moult/image-builder';
+import { bake, startTestbed, type Testbed } from '@moult/guest-files/internal/testbed';
+import { serveRelease } from '@moult/guest-files/internal/release-folder';
+import { loadDefinition } from '@moult/image-builder';
+import type { BuildResult, LoadedDefinition } from '@moult/image-builder/internal';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { debianEtcd } from '../recipe/index.js';
+import { debianEtcd } from '../recipe/etcd-sources.js';
 import { EtcdCluster } from './testing/cluster.js';
 import { packedEtcd } from './testing/packed-etcd.js';
 

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import { definitionDigest, loadDefinition } from '@moult/image-builder';
+import { loadDefinition } from '@moult/image-builder';
+import { definitionDigest } from '@moult/image-builder/internal';
 import { expect, test } from 'vitest';
 
 /**

@@ -1,5 +1,6 @@
 import type { ImageDefinitionInput } from '@moult/image-builder';
-import { debianEtcd, etcdImage } from '@moult/etcd-images/shared-2';
+import { etcdImage } from '@moult/etcd-images/shared-2';
+import { debianEtcd } from '@moult/etcd-images/internal';
 
 /** etcd 3.5 on Debian 12: the operating system stays, so that an upgrade from v1 changes etcd alone. */
 export const image: ImageDefinitionInput = etcdImage({

@@ -1,9 +1,5 @@
-import {
-  type ImageDefinitionInput,
-  recipeFolder,
-  type ServiceImageRequest,
-  type Source,
-} from '@moult/image-builder';
+import type { ImageDefinitionInput } from '@moult/image-builder';
+import { recipeFolder, type ServiceImageRequest, type Source } from '@moult/image-builder/internal';
 
 /** The SHA-256 of Debian's arm64 packages, by `PACKAGE VERSION`. `all` marks a package that is the same file on every architecture. */
 export type Arm64Packages = Readonly<Record<string, string>>;

@@ -1,4 +1,5 @@
-import type { ServiceImageRequest, ServiceImages } from '@moult/image-builder';
+import type { ServiceImages } from '@moult/image-builder';
+import type { ServiceImageRequest } from '@moult/image-builder/internal';
 
 /** A reason why a recipe refuses a request. */
 export type Problem = ReturnType<ServiceImages['problems']>[number];

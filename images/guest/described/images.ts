@@ -1,10 +1,5 @@
-import {
-  type ImageDefinitionInput,
-  recipeFolder,
-  type ServiceImageRequest,
-  type ServiceImages,
-  type Source,
-} from '@moult/image-builder';
+import type { ImageDefinitionInput, ServiceImages } from '@moult/image-builder';
+import { recipeFolder, type ServiceImageRequest, type Source } from '@moult/image-builder/internal';
 import { baseName, clusterImage, debianProblems, type Problem, settingProblems } from '../cluster/index.js';
 import {
   denyRoleFiles,

@@ -1,2 +1,1 @@
 export { describedImages } from './images.js';
-export type { DescribedService } from './recipe.js';

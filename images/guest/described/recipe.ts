@@ -1,4 +1,4 @@
-import type { Source, SourceVariant } from '@moult/image-builder';
+import type { Source, SourceVariant } from '@moult/image-builder/internal';
 
 /** The file that one version is installed from. */
 interface PinnedVersion {

@@ -1,4 +1,5 @@
-import { type Folders, type ImageDefinitionInput, recipeFolder } from '@moult/image-builder';
+import type { ImageDefinitionInput } from '@moult/image-builder';
+import { type Folders, recipeFolder } from '@moult/image-builder/internal';
 
 type Files = NonNullable<ImageDefinitionInput['files']>;
 

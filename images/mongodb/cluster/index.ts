@@ -5,8 +5,9 @@ import {
   type Problem,
   type ReservedSettings,
   settingProblems,
-} from '@moult/guest-files/cluster';
-import type { ServiceImageRequest, ServiceImages } from '@moult/image-builder';
+} from '@moult/guest-files/internal/cluster';
+import type { ServiceImages } from '@moult/image-builder';
+import type { ServiceImageRequest } from '@moult/image-builder/internal';
 import { folder, mongodbImage } from './recipe.js';
 import { debianRelease } from './sources.js';
 

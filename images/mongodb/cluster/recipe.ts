@@ -6,7 +6,8 @@ import {
   guestPackages,
   guestUnits,
 } from '@moult/guest-files/edition-1';
-import { type ImageDefinitionInput, recipeFolder } from '@moult/image-builder';
+import type { ImageDefinitionInput } from '@moult/image-builder';
+import { recipeFolder } from '@moult/image-builder/internal';
 import { mongodbSource } from './sources.js';
 
 /** The folder with the recipe's scripts. */

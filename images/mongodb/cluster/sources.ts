@@ -1,4 +1,4 @@
-import type { CondaBuild, FileSignature, Source, SourceVariant } from '@moult/image-builder';
+import type { CondaBuild, FileSignature, Source, SourceVariant } from '@moult/image-builder/internal';
 
 function conda(id: string, sha256: string): CondaBuild {
   const [name = '', version = '', build = ''] = id.split('=');

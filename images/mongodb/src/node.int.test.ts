@@ -5,9 +5,9 @@ import {
   createVolume,
   launchNode,
   type TestNode,
-} from '@moult/guest-files/node';
-import { bake, putSecret, startTestbed, type Testbed } from '@moult/guest-files/testbed';
-import { type BuildResult, checkDefinition, type ServiceImageRequest } from '@moult/image-builder';
+} from '@moult/guest-files/internal/node';
+import { bake, putSecret, startTestbed, type Testbed } from '@moult/guest-files/internal/testbed';
+import { type BuildResult, checkDefinition, type ServiceImageRequest } from '@moult/image-builder/internal';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { images } from '../cluster/index.js';
 import { issueCertificate } from './testing/certificate.js';

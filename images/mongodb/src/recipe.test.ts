@@ -1,5 +1,5 @@
 import { tmpdir } from 'node:os';
-import { checkDefinition, type ServiceImageRequest } from '@moult/image-builder';
+import { checkDefinition, type ServiceImageRequest } from '@moult/image-builder/internal';
 import { expect, test } from 'vitest';
 import { images } from '../cluster/index.js';
 

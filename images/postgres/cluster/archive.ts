@@ -1,4 +1,5 @@
-import { type ImageDefinitionInput, recipeFolder } from '@moult/image-builder';
+import type { ImageDefinitionInput } from '@moult/image-builder';
+import { recipeFolder } from '@moult/image-builder/internal';
 
 const scripts = [
   'archive',

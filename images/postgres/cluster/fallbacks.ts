@@ -1,4 +1,4 @@
-import type { CondaBuild, SourceVariant } from '@moult/image-builder';
+import type { CondaBuild, SourceVariant } from '@moult/image-builder/internal';
 import { debian, debianPostgres } from '../recipe/postgres-sources.js';
 
 /** A server with its client package, built by Debian or conda-forge. */

@@ -1,4 +1,4 @@
-import { arm64 as etcdPackages } from '@moult/etcd-images/cluster';
+import { arm64 as etcdPackages } from '@moult/etcd-images/internal';
 import {
   type Arm64Packages,
   baseName,
@@ -7,13 +7,9 @@ import {
   type Problem,
   type ReservedSettings,
   settingProblems,
-} from '@moult/guest-files/cluster';
-import {
-  type ImageDefinitionInput,
-  recipeFolder,
-  type ServiceImageRequest,
-  type ServiceImages,
-} from '@moult/image-builder';
+} from '@moult/guest-files/internal/cluster';
+import type { ImageDefinitionInput, ServiceImages } from '@moult/image-builder';
+import { recipeFolder, type ServiceImageRequest } from '@moult/image-builder/internal';
 import { postgresImage } from '../recipe/index.js';
 import { addArchive } from './archive.js';
 import { addSlotFetcher } from './slots.js';

@@ -1,4 +1,5 @@
-import { type ImageDefinitionInput, recipeFolder } from '@moult/image-builder';
+import type { ImageDefinitionInput } from '@moult/image-builder';
+import { recipeFolder } from '@moult/image-builder/internal';
 
 /** Adds the service that makes a standby's copies of logical slots usable. It is idle unless the cluster has such slots. */
 export function addSlotFetcher(image: ImageDefinitionInput): ImageDefinitionInput {

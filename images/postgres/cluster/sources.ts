@@ -1,5 +1,11 @@
-import type { ArchivePackage, ServiceImageRequest, Source, SourceVariant } from '@moult/image-builder';
-import { debianPostgres, type PostgresSources } from '../recipe/index.js';
+import type {
+  ArchivePackage,
+  ServiceImageRequest,
+  Source,
+  SourceVariant,
+} from '@moult/image-builder/internal';
+import { debianPostgres } from '../recipe/index.js';
+import { type PostgresSources } from '../recipe/postgres-sources.js';
 import {
   condaExtensions,
   debianExtensions,

@@ -1,2 +1,2 @@
-export { postgresImage, type PostgresImageOptions } from './postgres-image.js';
-export { debianPostgres, type PostgresSources } from './postgres-sources.js';
+export { postgresImage } from './postgres-image.js';
+export { debianPostgres } from './postgres-sources.js';

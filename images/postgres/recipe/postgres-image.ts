@@ -1,4 +1,4 @@
-import { etcdFolder } from '@moult/etcd-images/shared-2';
+import { etcdFolder } from '@moult/etcd-images/internal';
 import {
   denyRoleFiles,
   guestFiles,
@@ -8,7 +8,8 @@ import {
   guestUnits,
   runAsProgram,
 } from '@moult/guest-files/edition-1';
-import { defineImage, type ImageDefinitionInput, recipeFolder } from '@moult/image-builder';
+import { defineImage, type ImageDefinitionInput } from '@moult/image-builder';
+import { recipeFolder } from '@moult/image-builder/internal';
 import type { PostgresSources } from './postgres-sources.js';
 
 /** The values that differ between versions of the PostgreSQL image. */

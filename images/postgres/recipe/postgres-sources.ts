@@ -1,5 +1,5 @@
-import type { Source, SourceVariant } from '@moult/image-builder';
-import { debianEtcd } from '@moult/etcd-images/shared-2';
+import type { Source, SourceVariant } from '@moult/image-builder/internal';
+import { debianEtcd } from '@moult/etcd-images/internal';
 
 /** The sources of PostgreSQL, its clients, Patroni and etcd, and the libraries that they need. */
 export interface PostgresSources {

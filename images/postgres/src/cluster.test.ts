@@ -1,4 +1,4 @@
-import { checkDefinition, type ServiceImageRequest } from '@moult/image-builder';
+import { checkDefinition, type ServiceImageRequest } from '@moult/image-builder/internal';
 import { expect, test } from 'vitest';
 import { images } from '../cluster/index.js';
 import { debianPostgres } from '../recipe/index.js';

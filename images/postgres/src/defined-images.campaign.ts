@@ -4,8 +4,8 @@ import { copyFile, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { bake, startTestbed, type Testbed } from '@moult/guest-files/testbed';
-import { checkDefinition, type ServiceImageRequest } from '@moult/image-builder';
+import { bake, startTestbed, type Testbed } from '@moult/guest-files/internal/testbed';
+import { checkDefinition, type ServiceImageRequest } from '@moult/image-builder/internal';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { images } from '../cluster/index.js';
 

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { bake, startTestbed, type Testbed } from '@moult/guest-files/testbed';
+import { bake, startTestbed, type Testbed } from '@moult/guest-files/internal/testbed';
 import { loadDefinition } from '@moult/image-builder';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 

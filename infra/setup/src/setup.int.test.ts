@@ -13,7 +13,8 @@ import {
   PutObjectCommand,
 } from '@aws-sdk/client-s3';
 import { GetInstanceProfileCommand } from '@aws-sdk/client-iam';
-import { type Clients, closeClients, newClients } from '@moult/aws';
+import { newClients } from '@moult/aws';
+import { type Clients, closeClients } from '@moult/aws/internal';
 import { LocalCloud } from '@moult/local-cloud';
 import { parseReasons, type Reason } from '@moult/service';
 import { execa } from 'execa';

@@ -1,6 +1,6 @@
 import { type ClusterRelease, consulService } from '@moult/cli';
 import { synthesiseCluster } from '@moult/cluster-stack';
-import { consulAgentPorts } from '@moult/consul-probe/service';
+import { consulAgentPorts } from '@moult/consul-probe/internal';
 import { identity } from './identity.js';
 
 /** Consul on Debian 11, from image v1. The release is frozen: a test compares its Terraform with a golden file. */

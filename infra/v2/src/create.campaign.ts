@@ -10,7 +10,7 @@ import {
   scripts,
   type TypedEnd,
 } from '@moult/laboratory';
-import { clusterValues } from '@moult/operator';
+import { clusterValues } from '@moult/operator/internal';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { isLockNoted, lockSeen } from './testing/lock-seen.js';
 import { launchOutsider } from './testing/outsider.js';

@@ -1,4 +1,4 @@
-import { keptSnapshots, removeResource } from '@moult/aws';
+import { keptSnapshots, removeResource } from '@moult/aws/internal';
 import { consulService } from '@moult/cli';
 import {
   type ExpectedHalt,
@@ -10,7 +10,7 @@ import {
   settingsWith,
   type TypedEnd,
 } from '@moult/laboratory';
-import { clusterValues } from '@moult/operator';
+import { clusterValues } from '@moult/operator/internal';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { runOn } from './testing/shells.js';
 

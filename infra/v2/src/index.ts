@@ -1,7 +1,7 @@
 import { type ClusterRelease, consulService } from '@moult/cli';
 import { synthesiseCluster } from '@moult/cluster-stack';
-import { consulAgentPorts } from '@moult/consul-probe/service';
-import { infraV1 } from '@moult/infra-v1';
+import { consulAgentPorts } from '@moult/consul-probe/internal';
+import { infraV1 } from '@moult/infra-v1/internal';
 import { identity } from './identity.js';
 
 /** Consul on Debian 12, from image v2. The release is frozen: a test compares its Terraform with a golden file. */

@@ -1,7 +1,7 @@
 import type { S3Journal } from '@moult/aws';
 import { consulService } from '@moult/cli';
 import { expectReasons, killsAround, Laboratory, type Moment, scripts } from '@moult/laboratory';
-import { clusterValues } from '@moult/operator';
+import { clusterValues } from '@moult/operator/internal';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { runOn } from './testing/shells.js';
 

@@ -1,5 +1,5 @@
 import { AttachRolePolicyCommand, CreatePolicyCommand } from '@aws-sdk/client-iam';
-import { ensureBucket, listInstanceRoles } from '@moult/aws';
+import { ensureBucket, listInstanceRoles } from '@moult/aws/internal';
 import { consulService } from '@moult/cli';
 import { Laboratory, scripts } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';

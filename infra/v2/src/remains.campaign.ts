@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DeleteObjectCommand, PutBucketVersioningCommand, PutObjectCommand } from '@aws-sdk/client-s3';
-import { listInstanceRoles } from '@moult/aws';
+import { listInstanceRoles } from '@moult/aws/internal';
 import { consulService } from '@moult/cli';
 import {
   expectReason,

@@ -1,4 +1,4 @@
-import { ClusterSecrets } from '@moult/aws';
+import { ClusterSecrets } from '@moult/aws/internal';
 import { consulService } from '@moult/cli';
 import { Laboratory, phrases, scripts } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';

@@ -1,4 +1,4 @@
-import { ClusterSecrets, findKeyPair, listInstanceRoles } from '@moult/aws';
+import { ClusterSecrets, findKeyPair, listInstanceRoles } from '@moult/aws/internal';
 import { consulService } from '@moult/cli';
 import { expectReasons, Laboratory, phrases, scripts } from '@moult/laboratory';
 import type { Reason } from '@moult/service';

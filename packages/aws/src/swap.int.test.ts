@@ -5,8 +5,9 @@ import {
   ModifyInstanceMetadataOptionsCommand,
 } from '@aws-sdk/client-ec2';
 import { CreateBucketCommand } from '@aws-sdk/client-s3';
-import { LocalCloud, type CallRecord } from '@moult/local-cloud';
-import type { Call, GuestSeen, Outcome } from '@moult/rolling-upgrade';
+import { LocalCloud } from '@moult/local-cloud';
+import type { CallRecord } from '@moult/local-cloud/internal';
+import type { Call, GuestSeen, Outcome } from '@moult/rolling-upgrade/internal';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { closeClients, newClients, type Clients } from './calls/clients.js';

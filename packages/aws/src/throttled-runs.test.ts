@@ -1,4 +1,5 @@
-import { gather, type PlanRequest, planUpgrade, run } from '@moult/rolling-upgrade';
+import { gather, planUpgrade, run } from '@moult/rolling-upgrade';
+import type { PlanRequest } from '@moult/rolling-upgrade/internal';
 import { aftermath, Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { connectSimulation } from './testing/simulated-upgrade.js';

@@ -1,13 +1,12 @@
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { loadDefinition, type ServiceImages } from '@moult/image-builder';
 import {
   checkDefinition,
   definitionDigest,
-  loadDefinition,
   type LoadedDefinition,
   type ServiceImageRequest,
-  type ServiceImages,
-} from '@moult/image-builder';
+} from '@moult/image-builder/internal';
 import { describe, expect, test } from 'vitest';
 import { builtInServices } from './built-in.js';
 

@@ -38,7 +38,9 @@ export const builtInServices: readonly {
 /** The recipes that an image.ts may import without installing their packages. */
 export const builtInRecipes: Readonly<Record<string, () => Promise<object>>> = {
   '@moult/consul-images/shared-2': () => import('@moult/consul-images/shared-2'),
+  '@moult/consul-images/internal': () => import('@moult/consul-images/internal'),
   '@moult/etcd-images/shared-2': () => import('@moult/etcd-images/shared-2'),
+  '@moult/etcd-images/internal': () => import('@moult/etcd-images/internal'),
   '@moult/guest-files/edition-1': () => import('@moult/guest-files/edition-1'),
   '@moult/postgres-images/shared-1': () => import('@moult/postgres-images/shared-1'),
 };

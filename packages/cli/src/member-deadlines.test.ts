@@ -1,9 +1,9 @@
 import { tmpdir } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isQueryTimeout } from '@moult/rolling-upgrade';
+import { isQueryTimeout } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection, Dial } from '@moult/service';
 import { expect, test } from 'vitest';
-import { builtInServices } from './index.js';
+import { builtInServices } from './built-in.js';
 
 /** Secrets that have a value for every name. */
 class AnySecrets extends Map<string, string> {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { builtInServices } from './index.js';
+import { builtInServices } from './built-in.js';
 
 test.each<[string, string, string, boolean, string?]>([
   ['consul', '1.8.7', '1.10.1', true],

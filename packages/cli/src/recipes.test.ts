@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { builtInServices } from './index.js';
+import { builtInServices } from './built-in.js';
 
 const recipes = await Promise.all(
   builtInServices.map(async ({ name, images }) => {

@@ -1,11 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import {
-  type CallOptions,
-  changesFrom,
-  contextOf,
-  type Leadership,
-  type LeaderClaim,
-} from '@moult/member-probe';
+import { type CallOptions, contextOf } from '@moult/member-probe';
+import { changesFrom, type Leadership, type LeaderClaim } from '@moult/member-probe/internal';
 import { done, type ServiceDriver } from '@moult/rolling-upgrade';
 import type { DriverInput } from '@moult/service';
 import type { LoadedDescription } from './format/load.js';

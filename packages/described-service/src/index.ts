@@ -1,13 +1,2 @@
-export type { DescriptionFile } from './files.js';
-export type { Description } from './format/description.js';
-export {
-  inlineDescription,
-  type LoadedDescription,
-  loadDescription,
-  parseDescription,
-} from './format/load.js';
-export { descriptionJsonSchema } from './format/schema.js';
-export { explainMember, explainUnusedRows } from './members/explain.js';
-export type { MemberTrace } from './members/query.js';
-export { checkRecorded, loadAnswers } from './recorded.js';
+export { loadDescription, parseDescription } from './format/load.js';
 export { describedService } from './service.js';

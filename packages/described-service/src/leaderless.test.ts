@@ -2,7 +2,7 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { LookFocus } from '@moult/rolling-upgrade';
+import type { LookFocus } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection } from '@moult/service';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { explainUnusedRows } from './members/explain.js';

@@ -1,11 +1,6 @@
 import { basename } from 'node:path';
-import type {
-  LookFocus,
-  MemberAnswer,
-  ServiceSeen,
-  ServiceTraits,
-  UnsafeSetting,
-} from '@moult/rolling-upgrade';
+import type { MemberAnswer, ServiceTraits } from '@moult/rolling-upgrade';
+import type { LookFocus, ServiceSeen, UnsafeSetting } from '@moult/rolling-upgrade/internal';
 import { succeeds } from './files.js';
 import type { Description } from './format/description.js';
 import type { LoadedDescription } from './format/load.js';

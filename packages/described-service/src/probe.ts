@@ -1,4 +1,4 @@
-import { memberDeadlineMs } from '@moult/member-probe';
+import { memberDeadlineMs } from '@moult/member-probe/internal';
 import type { ServiceDefinition } from '@moult/service';
 import type { Description } from './format/description.js';
 import { isRecipient } from './members/collect.js';

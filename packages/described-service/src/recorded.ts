@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { isIP } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { type ClusterConnection, CommandFailed, type ScriptResult } from '@moult/service';
 import { parse } from 'yaml';
 import { z } from 'zod';

@@ -1,6 +1,8 @@
 import { basename } from 'node:path';
-import { compareVersions, goDurationMs, readVersion, type Version } from '@moult/member-probe';
-import type { Ruling, ServiceCall, ServiceRules, ServiceTraits, WayBack } from '@moult/rolling-upgrade';
+import { readVersion } from '@moult/member-probe';
+import { compareVersions, goDurationMs, type Version } from '@moult/member-probe/internal';
+import type { ServiceRules, ServiceTraits } from '@moult/rolling-upgrade';
+import type { Ruling, ServiceCall, WayBack } from '@moult/rolling-upgrade/internal';
 import { type Change, changePoints, type Description } from './format/description.js';
 import type { LoadedDescription } from './format/load.js';
 

@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import type { ServerResponse } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Call } from '@moult/rolling-upgrade';
+import type { Call } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection } from '@moult/service';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { explainMember } from './members/explain.js';

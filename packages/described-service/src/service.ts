@@ -1,5 +1,5 @@
-import { reasonOf } from '@moult/member-probe';
-import type { ServiceSeen } from '@moult/rolling-upgrade';
+import { reasonOf } from '@moult/member-probe/internal';
+import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
 import type { AdoptionSupport, ClusterConnection, ClusterHealth, ServiceDefinition } from '@moult/service';
 import { buildCreationCapabilities } from './create/capabilities.js';
 import { describedDriver } from './driver.js';

@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { thisProcess } from '@moult/aws';
+import { thisProcess } from '@moult/aws/internal';
 import { expect, onTestFinished, test } from 'vitest';
 import { build } from './build.js';
 import { tags } from './build/tags.js';

@@ -1,4 +1,4 @@
-import type { EndpointGone } from '@moult/aws';
+import type { EndpointGone } from '@moult/aws/internal';
 import { listImages, type CatalogueImage } from './catalogue/images.js';
 import { makeNewest } from './catalogue/make-newest.js';
 import { firstEncryptedWith } from './catalogue/sharing.js';

@@ -1,4 +1,4 @@
-import type { Cluster as OpenedCluster, OpenClusterOptions } from '@moult/operator/api';
+import type { Cluster as OpenedCluster, OpenClusterOptions } from '@moult/operator/internal/api';
 
 /** One cluster of `moult.config.ts` in one environment. */
 export type Cluster = OpenedCluster;

@@ -10,8 +10,7 @@ export {
   type MaintenanceOptions,
   type ServiceOptions,
   type WindowOptions,
-} from '@moult/operator/define';
-
+} from '@moult/operator/internal/define';
 export {
   type AccessGrant,
   type ApplyOptions,
@@ -45,6 +44,5 @@ export {
   type RolloutOptions,
   type SshOptions,
   type SwitchoverResult,
-} from '@moult/operator/api';
+} from '@moult/operator/internal/api';
 export { Cluster } from './cluster.js';
-export { type Program, programs } from './programs.js';

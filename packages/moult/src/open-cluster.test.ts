@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { openCluster } from './open-cluster.js';
 
-vi.mock('@moult/cli/cluster', () => ({
+vi.mock('@moult/cli/internal/cluster', () => ({
   mergeVariables: (variables: object) => variables,
   notifyListener: (notify: () => void) => notify(),
   openDefinedCluster: () => ({

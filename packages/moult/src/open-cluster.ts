@@ -7,14 +7,24 @@ import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { parseEnv } from 'node:util';
-import { mergeVariables, notifyListener, openDefinedCluster, toClusterError } from '@moult/cli/cluster';
+import {
+  mergeVariables,
+  notifyListener,
+  openDefinedCluster,
+  toClusterError,
+} from '@moult/cli/internal/cluster';
 import {
   type Cluster,
   ClusterError,
   type OpenClusterOptions,
   type RehearseOptions,
-} from '@moult/operator/api';
-import { noOutcome, outcomeFileVariable, readOutcomeFile, type SavedOutcome } from '@moult/operator/errors';
+} from '@moult/operator/internal/api';
+import {
+  noOutcome,
+  outcomeFileVariable,
+  readOutcomeFile,
+  type SavedOutcome,
+} from '@moult/operator/internal/errors';
 
 /** Opens a cluster with all of its commands. */
 export async function openCluster(options: OpenClusterOptions): Promise<Cluster> {

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { programs } from './index.js';
+import { programs } from './programs.js';
 import { chooseLauncher, resolveShippedImage } from './start.js';
 
 test('a temporary npx installation is referred to by its package name', () => {

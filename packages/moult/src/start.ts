@@ -19,7 +19,7 @@ export async function start(program: Program, args: readonly string[]): Promise<
   // In the bundled package, tells `test-upgrade` where the previous release is. In a checkout, `test-upgrade` packs that release itself.
   if (isThere(new URL('infra/v1/src/main.js', root).href))
     process.env['MOULT_RELEASES'] ??= fileURLToPath(root);
-  const folder = (await import('@moult/operator/flags')).findProjectFolder();
+  const folder = (await import('@moult/operator/internal/flags')).findProjectFolder();
   useProjectHome(program, folder);
   process.argv.splice(
     2,

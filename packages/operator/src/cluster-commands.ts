@@ -1,4 +1,3 @@
-// The commands behind `Cluster`. This entry point is internal: only Moult's own packages import it.
 export { type Frontend, processFrontend } from './program/frontend.js';
 export { onAbort } from './program/interrupts.js';
 export { manageBackups } from './backup/backup.js';

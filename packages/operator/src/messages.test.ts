@@ -1,5 +1,5 @@
 import { PassThrough } from 'node:stream';
-import type { RunEnd } from '@moult/rolling-upgrade';
+import type { RunEnd } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
 import { memberFindings } from './adopted/survey/ask-members.js';
 import { confirmer } from './program/confirm.js';

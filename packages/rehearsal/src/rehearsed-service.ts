@@ -1,6 +1,6 @@
 import type { ClusterRelease } from '@moult/cli';
-import type { LoadedDefinition, SourceVariant } from '@moult/image-builder';
-import type { ClusterSession, ClusterSource, CopySource, ResolvedCluster } from '@moult/operator';
+import type { LoadedDefinition, SourceVariant } from '@moult/image-builder/internal';
+import type { ClusterSession, ClusterSource, CopySource, ResolvedCluster } from '@moult/operator/internal';
 import type { ClientCredentials, ClusterConnection, ScriptedWorkload, Workload } from '@moult/service';
 import type { DescriptionSource } from './service/load-service.js';
 

@@ -1,4 +1,4 @@
-import { spanText } from '@moult/rolling-upgrade';
+import { spanText } from '@moult/rolling-upgrade/internal';
 import type { RunReport } from './model/report.js';
 
 /** Formats a duration: `3.2 ms`, `0.85 s`, `42 s`, `3 min 20 s`, `1 h 5 min`. */

@@ -1,4 +1,5 @@
-import type { ServiceRules, ServiceSeen } from '@moult/rolling-upgrade';
+import type { ServiceRules } from '@moult/rolling-upgrade';
+import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
 import type { ClientSettings, RequestLimits } from './client.js';
 import type { ClusterConnection } from './connection.js';
 import type { Reason } from './reason.js';

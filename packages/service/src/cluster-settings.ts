@@ -1,4 +1,4 @@
-import type { StateAtRisk } from '@moult/rolling-upgrade';
+import type { StateAtRisk } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection } from './connection.js';
 import type { ConfiguredSettings } from './data-limits.js';
 

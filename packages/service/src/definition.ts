@@ -1,4 +1,5 @@
-import type { ServiceDriver, ServiceRules, ServiceSeen } from '@moult/rolling-upgrade';
+import type { ServiceDriver, ServiceRules } from '@moult/rolling-upgrade';
+import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
 import type { ApplicationAccess } from './access.js';
 import type { AdoptionSupport } from './adoption.js';
 import type { BackupSupport } from './backup.js';

@@ -1,4 +1,4 @@
-import type { MemberProblem } from '@moult/rolling-upgrade';
+import type { MemberProblem } from '@moult/rolling-upgrade/internal';
 
 /** A line of a service's log that identifies a problem. */
 export interface LogSignature extends MemberProblem {

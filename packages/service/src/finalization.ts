@@ -1,4 +1,4 @@
-import type { Call, Outcome, ServiceSeen } from '@moult/rolling-upgrade';
+import type { Call, Outcome, ServiceSeen } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection } from './connection.js';
 
 /** A change that completes an upgrade and rules out a rollback. */

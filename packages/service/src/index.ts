@@ -99,4 +99,3 @@ export type {
 export type { OnlyCopy, Rebuild, RebuildContext } from './rebuild.js';
 export type { Resize, ResizeStores } from './resize.js';
 export { type LogSignature, redactLog, type UnitDiagnostics } from './diagnostics.js';
-export { cleanValue, decodeText } from './user-text.js';

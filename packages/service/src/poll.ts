@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { errorMessage, secondsText } from '@moult/rolling-upgrade';
+import { errorMessage, secondsText } from '@moult/rolling-upgrade/internal';
 
 /** The result of one attempt: the awaited value, or a phrase that says why it is not there yet. */
 export type PollResult<T> =

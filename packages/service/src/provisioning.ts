@@ -1,4 +1,4 @@
-import type { ServiceSeen } from '@moult/rolling-upgrade';
+import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
 import type { ClusterSettingsSupport } from './cluster-settings.js';
 import type { ClusterLayout, SecretStore } from './cluster.js';
 import type { ClusterConnection } from './connection.js';

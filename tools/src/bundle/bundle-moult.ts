@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { programs } from '@moult/moult';
+import { programs } from '@moult/moult/internal';
 import { glob } from 'tinyglobby';
 import ts from 'typescript';
 import { readCatalogue } from '../catalogue/catalogue.js';
@@ -21,7 +21,6 @@ const started = {
 const declarations = {
   index: 'packages/moult/src/index.ts',
   cluster: 'packages/moult/src/cluster.ts',
-  programs: 'packages/moult/src/programs.ts',
   define: 'packages/operator/src/config/define-cluster.ts',
   api: 'packages/operator/src/cluster/api.ts',
   results: 'packages/operator/src/cluster/results.ts',
@@ -30,8 +29,8 @@ const declarations = {
 
 /** The declaration file that replaces each import from another package. */
 const declaredIn: Readonly<Record<string, keyof typeof declarations>> = {
-  '@moult/operator/define': 'define',
-  '@moult/operator/api': 'api',
+  '@moult/operator/internal/define': 'define',
+  '@moult/operator/internal/api': 'api',
   '@moult/service': 'reason',
 };
 

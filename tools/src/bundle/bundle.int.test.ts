@@ -1,8 +1,9 @@
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
-import { definitionDigest, loadDefinition } from '@moult/image-builder';
-import { programs } from '@moult/moult';
+import { loadDefinition } from '@moult/image-builder';
+import { definitionDigest } from '@moult/image-builder/internal';
+import { programs } from '@moult/moult/internal';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { digestOf } from '../container/layer.js';

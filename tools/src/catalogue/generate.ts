@@ -160,7 +160,7 @@ function builtInRehearsals({ releases, services }: Catalogue): string {
           1,
           -1,
         ),
-        `load: async () => (await import('${release.package}')).${exported}`,
+        `load: async () => (await import('${release.package}/internal')).${exported}`,
         olderImage === undefined ? '' : `olderImage: async () => (await import('${olderImage}')).olderImage`,
       ];
       return `{${members.join()}}`;

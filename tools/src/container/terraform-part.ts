@@ -1,7 +1,7 @@
 import { cp, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { findTerraform } from '@moult/operator';
+import { findTerraform } from '@moult/operator/internal';
 import { findOnPath } from '@moult/rehearsal/bootstrap';
 import { execa } from 'execa';
 import { CannotBuild } from './cannot-build.js';

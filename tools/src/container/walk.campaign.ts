@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { consulService } from '@moult/cli';
 import { loadDefinition } from '@moult/image-builder';
-import { obtainAll } from '@moult/image-builder/build-steps';
+import { obtainAll } from '@moult/image-builder/internal/build-steps';
 import { bakerySubnet, expectReasons, Laboratory } from '@moult/laboratory';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';

@@ -1,4 +1,5 @@
 import { DescribeInstancesCommand } from '@aws-sdk/client-ec2';
+import { S3Journal, S3Lease, S3Pins } from '@moult/aws';
 import {
   ClusterSecrets,
   clusterInstances,
@@ -8,12 +9,9 @@ import {
   listRuns,
   listResources,
   S3CurrentRun,
-  S3Journal,
-  S3Lease,
-  S3Pins,
-} from '@moult/aws';
-import { readStackDescription } from '@moult/operator';
-import { nothingYet, type Progress, replay } from '@moult/rolling-upgrade';
+} from '@moult/aws/internal';
+import { readStackDescription } from '@moult/operator/internal';
+import { nothingYet, type Progress, replay } from '@moult/rolling-upgrade/internal';
 import { afterAll, describe, expect, test } from 'vitest';
 import { adoptingCommits, definingCommits, releasedCommits } from './baseline.js';
 import type { FixturePrefix } from './record-cloud.js';

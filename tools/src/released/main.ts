@@ -7,7 +7,8 @@
  *
  * The two upgrade tests record the stored formats when they run with `MOULT_RECORD=COMMIT`.
  */
-import { closeClients, newClients } from '@moult/aws';
+import { newClients } from '@moult/aws';
+import { closeClients } from '@moult/aws/internal';
 import { recordFixture, root } from './baseline.js';
 import { checkOut } from './checkout.js';
 import { readCommands } from './commands.js';

@@ -6,7 +6,7 @@ import {
   DescribeVolumesCommand,
 } from '@aws-sdk/client-ec2';
 import { GetObjectCommand, ListBucketsCommand, type S3Client } from '@aws-sdk/client-s3';
-import { type Clients, ClusterSecrets, listObjects } from '@moult/aws';
+import { type Clients, ClusterSecrets, listObjects } from '@moult/aws/internal';
 import { recordFixture, root } from './baseline.js';
 
 /** Fixtures of an adopted or a defined cluster are named like those of a release's cluster, with this prefix. */

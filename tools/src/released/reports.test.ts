@@ -1,5 +1,7 @@
-import { judge, parseFinalReads, parseHistory } from '@moult/history-checker';
-import { diffReports, differences, parseReport } from '@moult/report';
+import { judge, parseHistory } from '@moult/history-checker';
+import { parseFinalReads } from '@moult/history-checker/internal';
+import { diffReports, parseReport } from '@moult/report';
+import { differences } from '@moult/report/internal';
 import { describe, expect, test } from 'vitest';
 import { fixture, releasedCommits } from './baseline.js';
 

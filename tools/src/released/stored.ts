@@ -1,6 +1,7 @@
 import { Readable } from 'node:stream';
 import { S3Client } from '@aws-sdk/client-s3';
-import { type Clients, newClients } from '@moult/aws';
+import { newClients } from '@moult/aws';
+import type { Clients } from '@moult/aws/internal';
 import { fixture } from './baseline.js';
 import type { FixturePrefix } from './record-cloud.js';
 

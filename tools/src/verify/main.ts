@@ -2,8 +2,8 @@
 import { writeFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
-import { onStopSignals } from '@moult/aws';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { onStopSignals } from '@moult/aws/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { parseCommandLine, usage } from './command-line.js';
 import type { Job } from './jobs.js';
 import { lanesFor, planQueues, type Request } from './plan.js';

@@ -2,19 +2,16 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { GetObjectCommand } from '@aws-sdk/client-s3';
+import { type ClusterSite, dial, newClients, readHostKeys } from '@moult/aws';
 import {
   type Clients,
   closeClients,
   clusterInstances,
-  type ClusterSite,
-  dial,
   findImage,
   gossipKeyName,
   importKeyPair,
-  newClients,
   newLoginKey,
-  readHostKeys,
-} from '@moult/aws';
+} from '@moult/aws/internal';
 import { LocalCloud } from '@moult/local-cloud';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { CreateSubnetCommand, CreateVpcCommand } from '@aws-sdk/client-ec2';
-import { closeClients, newClients } from '@moult/aws';
+import { newClients } from '@moult/aws';
+import { closeClients } from '@moult/aws/internal';
 import type { LocalCloud } from '@moult/local-cloud';
 import { execa } from 'execa';
 import { previousRelease, readCatalogue } from '../catalogue/catalogue.js';

@@ -3,8 +3,8 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { poll } from '@moult/aws';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { poll } from '@moult/aws/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 
 /** An npm registry on loopback, with configuration and storage of its own in a temporary folder. */
 export interface LocalRegistry extends AsyncDisposable {

@@ -1,5 +1,5 @@
-import type { Asked } from '@moult/aws';
-import type { CallRecord } from '@moult/local-cloud';
+import type { Asked } from '@moult/aws/internal';
+import type { CallRecord } from '@moult/local-cloud/internal';
 import { z } from 'zod';
 import { listEc2Authorizations, type Location, unknownResource } from './ec2-authorizations.js';
 

@@ -1,5 +1,5 @@
-import { allows, type Asked, type EvaluatedPolicy, type PolicyDocument } from '@moult/aws';
-import type { CallRecord } from '@moult/local-cloud';
+import { allows, type Asked, type EvaluatedPolicy, type PolicyDocument } from '@moult/aws/internal';
+import type { CallRecord } from '@moult/local-cloud/internal';
 import { listAuthorizations } from './authorizations.js';
 import { type Location, unknownResource } from './ec2-authorizations.js';
 

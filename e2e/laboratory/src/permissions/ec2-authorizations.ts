@@ -1,5 +1,5 @@
-import type { Asked } from '@moult/aws';
-import type { CallRecord } from '@moult/local-cloud';
+import type { Asked } from '@moult/aws/internal';
+import type { CallRecord } from '@moult/local-cloud/internal';
 
 /** The account and region of the calls. */
 export interface Location {

@@ -1,5 +1,6 @@
-import type { PolicyDocument } from '@moult/aws';
-import type { CallRecord, LocalCloud } from '@moult/local-cloud';
+import type { PolicyDocument } from '@moult/aws/internal';
+import type { LocalCloud } from '@moult/local-cloud';
+import type { CallRecord } from '@moult/local-cloud/internal';
 import { expect, TestRunner } from 'vitest';
 import { listDenials } from './denials.js';
 

@@ -1,4 +1,5 @@
-import type { CondaBuild, ImageDefinitionInput } from '@moult/image-builder';
+import type { ImageDefinitionInput } from '@moult/image-builder';
+import type { CondaBuild } from '@moult/image-builder/internal';
 
 /**
  * Defines an image as a user would build it: one conda-forge package in `/opt/conda`, and the systemd units from the service's

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { poll } from '@moult/aws';
+import { poll } from '@moult/aws/internal';
 import { phrases } from '@moult/laboratory';
 import { expect } from 'vitest';
 import { z } from 'zod';

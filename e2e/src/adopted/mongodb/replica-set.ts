@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { newAuthority } from '@moult/member-probe/certificates';
+import { newAuthority } from '@moult/member-probe/internal/certificates';
 import { MongoClient, type MongoClientOptions } from 'mongodb';
 import type { OwnersCluster } from '../owners-cluster.js';
 

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
-import { newAuthority } from '@moult/member-probe/certificates';
-import { httpTransport, postgresClient, type PostgresClient } from '@moult/postgres-probe';
+import { newAuthority } from '@moult/member-probe/internal/certificates';
+import { httpTransport, postgresClient } from '@moult/postgres-probe';
+import type { PostgresClient } from '@moult/postgres-probe/internal';
 import type { OwnersCluster } from '../owners-cluster.js';
 import type { Client } from '../owners-traffic.js';
 

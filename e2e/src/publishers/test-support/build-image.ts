@@ -1,7 +1,14 @@
-import { listServices } from '@moult/cli';
-import type { LoadedDefinition, ServiceImages } from '@moult/image-builder';
-import { BuildLog, obtainAll, provision, readPublisherKey, upload } from '@moult/image-builder/build-steps';
-import { checkDefinition, definedCluster, imageDefinition } from '@moult/operator';
+import { listServices } from '@moult/cli/internal';
+import type { ServiceImages } from '@moult/image-builder';
+import type { LoadedDefinition } from '@moult/image-builder/internal';
+import {
+  BuildLog,
+  obtainAll,
+  provision,
+  readPublisherKey,
+  upload,
+} from '@moult/image-builder/internal/build-steps';
+import { checkDefinition, definedCluster, imageDefinition } from '@moult/operator/internal';
 import { vi } from 'vitest';
 import { createFolder, hash } from './archives.js';
 import type { Layout } from './layout.js';

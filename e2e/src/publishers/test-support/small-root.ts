@@ -1,6 +1,6 @@
 import { cp, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Machine } from '@moult/image-builder/build-steps';
+import type { Machine } from '@moult/image-builder/internal/build-steps';
 import { execa } from 'execa';
 import { writeWithFolders } from './archives.js';
 

@@ -1,8 +1,14 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { images } from '@moult/etcd-images/cluster';
-import { checkDefinition, definitionDigest, type LoadedDefinition } from '@moult/image-builder';
-import { BuildLog, type Machine, obtainAll, provision, upload } from '@moult/image-builder/build-steps';
+import { checkDefinition, definitionDigest, type LoadedDefinition } from '@moult/image-builder/internal';
+import {
+  BuildLog,
+  type Machine,
+  obtainAll,
+  provision,
+  upload,
+} from '@moult/image-builder/internal/build-steps';
 import { execa } from 'execa';
 import { buildOnce, cache, installQemu, suites } from './cache.js';
 

@@ -6,8 +6,8 @@ import {
   type MachineControl,
   type MachineHost,
   type VolumeHost,
-} from '@moult/local-cloud';
-import { extendVolumeFile } from '@moult/local-cloud/host-parts';
+} from '@moult/local-cloud/internal';
+import { extendVolumeFile } from '@moult/local-cloud/internal/host-parts';
 import { $ } from 'execa';
 import type { Disk } from './disk.js';
 import { Network } from './network.js';

@@ -1,19 +1,18 @@
 import { AttachVolumeCommand, DescribeVolumesCommand, DetachVolumeCommand } from '@aws-sdk/client-ec2';
 import { SSMClient } from '@aws-sdk/client-ssm';
+import { dial, SshGuests } from '@moult/aws';
 import {
   ClusterSecrets,
-  dial,
   type GuestStatus,
   guestStatusSchema,
   poll,
-  SshGuests,
   type SshSession,
   statusScript,
-} from '@moult/aws';
-import { etcdService } from '@moult/etcd-probe';
-import { launchNode, runAsRoot, type TestNode } from '@moult/guest-files/node';
-import type { Testbed } from '@moult/guest-files/testbed';
-import type { Call, Outcome } from '@moult/rolling-upgrade';
+} from '@moult/aws/internal';
+import { etcdService } from '@moult/etcd-probe/internal';
+import { launchNode, runAsRoot, type TestNode } from '@moult/guest-files/internal/node';
+import type { Testbed } from '@moult/guest-files/internal/testbed';
+import type { Call, Outcome } from '@moult/rolling-upgrade/internal';
 import { expect } from 'vitest';
 import { slowdown } from './disk.js';
 

@@ -1,7 +1,12 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { HostWiring, MachineSpec, NetworkHost } from '@moult/local-cloud';
-import { createCertificates, endpointProxy, imdsOnBridge, timeOnBridge } from '@moult/local-cloud/host-parts';
+import type { HostWiring, MachineSpec, NetworkHost } from '@moult/local-cloud/internal';
+import {
+  createCertificates,
+  endpointProxy,
+  imdsOnBridge,
+  timeOnBridge,
+} from '@moult/local-cloud/internal/host-parts';
 import { $ } from 'execa';
 import { z } from 'zod';
 

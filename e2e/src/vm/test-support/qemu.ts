@@ -1,6 +1,6 @@
 import { EventEmitter, once } from 'node:events';
 import { createInterface } from 'node:readline';
-import type { MachineSpec } from '@moult/local-cloud';
+import type { MachineSpec } from '@moult/local-cloud/internal';
 import { execa } from 'execa';
 import { z } from 'zod';
 import type { Disk } from './disk.js';

@@ -1,8 +1,9 @@
 // Benchmarks the build of image `v2` with Moult and with Packer on a new local cloud, and prints the medians of several rounds.
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { startTestbed } from '@moult/guest-files/testbed';
-import { type BuildResult, loadDefinition } from '@moult/image-builder';
+import { startTestbed } from '@moult/guest-files/internal/testbed';
+import { loadDefinition } from '@moult/image-builder';
+import type { BuildResult } from '@moult/image-builder/internal';
 import { command, installedMoult } from '../testing/command-line.js';
 import { packerFolder, requirePacker } from './packer.js';
 

@@ -1,4 +1,4 @@
-import type { BuildResult, ImageDefinition } from '@moult/image-builder';
+import type { BuildResult, ImageDefinition } from '@moult/image-builder/internal';
 
 /** The endpoint, region and subnet for Packer's `amazon-ebs` builder. */
 export interface PackerPlace {

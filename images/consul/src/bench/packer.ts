@@ -3,7 +3,7 @@ import { copyFile, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import type { BuildResult, LoadedDefinition } from '@moult/image-builder';
+import type { BuildResult, LoadedDefinition } from '@moult/image-builder/internal';
 import {
   fileName,
   type PackerPlace,

@@ -1,13 +1,13 @@
 import { randomBytes } from 'node:crypto';
-import { poll } from '@moult/aws';
-import { putSecret, type Testbed } from '@moult/guest-files/testbed';
+import { poll } from '@moult/aws/internal';
+import { putSecret, type Testbed } from '@moult/guest-files/internal/testbed';
 import {
   assignAddress,
   attachVolume,
   createVolume,
   launchNode,
   type TestNode,
-} from '@moult/guest-files/node';
+} from '@moult/guest-files/internal/node';
 
 /** A new Consul cluster of three servers, each with a data volume and a service address. */
 export interface TestCluster extends AsyncDisposable {

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import type { Testbed } from '@moult/guest-files/testbed';
+import type { Testbed } from '@moult/guest-files/internal/testbed';
 
 const root = join(import.meta.dirname, '../../../..');
 

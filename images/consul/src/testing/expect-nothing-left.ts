@@ -1,5 +1,6 @@
-import { bake, type Testbed } from '@moult/guest-files/testbed';
-import { changeStatus, findMarked, loadDefinition, prune } from '@moult/image-builder';
+import { bake, type Testbed } from '@moult/guest-files/internal/testbed';
+import { loadDefinition, prune } from '@moult/image-builder';
+import { changeStatus, findMarked } from '@moult/image-builder/internal';
 import { expect } from 'vitest';
 import { killedBuild, type KillPoint } from './killed-build.js';
 import { inventory } from './nothing-left.js';

@@ -1,5 +1,5 @@
-import { faultsOfAnyService } from '@moult/guest-files/faults-of-any-service';
-import type { Fault } from '@moult/guest-files/planted-fault';
+import { faultsOfAnyService } from '@moult/guest-files/internal/faults-of-any-service';
+import type { Fault } from '@moult/guest-files/internal/planted-fault';
 
 /** Faults to inject into a Consul image, which its tests must detect. */
 export const faults: readonly Fault[] = [

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import type { Testbed } from '@moult/guest-files/testbed';
+import type { Testbed } from '@moult/guest-files/internal/testbed';
 import { z } from 'zod';
 import { callKiller, type CallPoint } from './call-killer.js';
 import { commandLine } from './command-line.js';

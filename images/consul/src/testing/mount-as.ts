@@ -1,4 +1,4 @@
-import type { TestNode } from '@moult/guest-files/node';
+import type { TestNode } from '@moult/guest-files/internal/node';
 
 /** Runs the image's data-volume script on an instance with these settings in place of those from the metadata service. */
 export async function mountAs(node: TestNode, settings: Readonly<Record<string, string>>): Promise<string> {

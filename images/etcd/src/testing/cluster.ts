@@ -1,16 +1,15 @@
 import { TerminateInstancesCommand } from '@aws-sdk/client-ec2';
-import { poll, withdrawInitialise } from '@moult/aws';
+import { poll, withdrawInitialise } from '@moult/aws/internal';
+import { judge, look } from '@moult/etcd-probe';
 import {
   type ClusterHealth,
   type EtcdClient,
   type EtcdReach,
   etcdService,
   type ensureEtcdSecrets,
-  judge,
-  look,
-} from '@moult/etcd-probe';
-import { putSecret, type Testbed } from '@moult/guest-files/testbed';
-import { createVolume, launchNode, type TestNode } from '@moult/guest-files/node';
+} from '@moult/etcd-probe/internal';
+import { putSecret, type Testbed } from '@moult/guest-files/internal/testbed';
+import { createVolume, launchNode, type TestNode } from '@moult/guest-files/internal/node';
 import { Verbs } from './verbs.js';
 
 /** A node with its current instance. */

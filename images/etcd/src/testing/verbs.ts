@@ -1,6 +1,7 @@
-import { Ec2Attachments, type Ec2Parts, poll, SshGuests } from '@moult/aws';
-import type { Testbed } from '@moult/guest-files/testbed';
-import type { TestNode } from '@moult/guest-files/node';
+import { Ec2Attachments, SshGuests } from '@moult/aws';
+import { type Ec2Parts, poll } from '@moult/aws/internal';
+import type { Testbed } from '@moult/guest-files/internal/testbed';
+import type { TestNode } from '@moult/guest-files/internal/node';
 import type { Place } from './cluster.js';
 
 type Stopping = Parameters<SshGuests['stopService']>;

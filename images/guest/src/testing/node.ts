@@ -8,7 +8,8 @@ import {
   type Instance,
   RunInstancesCommand,
 } from '@aws-sdk/client-ec2';
-import { dial, poll, readHostKeys, type SshSession } from '@moult/aws';
+import { dial, readHostKeys } from '@moult/aws';
+import { poll, type SshSession } from '@moult/aws/internal';
 import type { Testbed } from './testbed.js';
 
 /** An instance with an open SSH session. */

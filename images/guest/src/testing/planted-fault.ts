@@ -1,4 +1,4 @@
-import type { ImageDefinition, LoadedDefinition } from '@moult/image-builder';
+import type { ImageDefinition, LoadedDefinition } from '@moult/image-builder/internal';
 import { expect } from 'vitest';
 import { bake, type Testbed } from './testbed.js';
 

@@ -18,16 +18,17 @@ import {
   PutRolePolicyCommand,
 } from '@aws-sdk/client-iam';
 import { SSMClient } from '@aws-sdk/client-ssm';
-import { ClusterSecrets, thisProcess, withAllPages } from '@moult/aws';
+import { ClusterSecrets, thisProcess, withAllPages } from '@moult/aws/internal';
+import { build } from '@moult/image-builder';
 import {
-  build,
   loginKey,
   type BuildEvent,
   type BuildResult,
   type BuildSettings,
   type LoadedDefinition,
-} from '@moult/image-builder';
-import { LocalCloud, type StartOptions } from '@moult/local-cloud';
+} from '@moult/image-builder/internal';
+import { LocalCloud } from '@moult/local-cloud';
+import type { StartOptions } from '@moult/local-cloud/internal';
 
 /** A local cloud with a VPC, a key pair, and an IAM role that can find peers and read secrets. */
 export interface Testbed extends AsyncDisposable {

@@ -9,7 +9,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { RootFolder, runAsText } from '@moult/guest-files/root-folder';
+import { RootFolder, runAsText } from '@moult/guest-files/internal/root-folder';
 
 const images = join(import.meta.dirname, '../..');
 

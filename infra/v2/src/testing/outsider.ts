@@ -4,8 +4,8 @@ import {
   DescribeInstancesCommand,
   RunInstancesCommand,
 } from '@aws-sdk/client-ec2';
-import { removeResource } from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
+import { removeResource } from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { Laboratory } from '@moult/laboratory';
 import { vi } from 'vitest';
 

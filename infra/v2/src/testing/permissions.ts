@@ -1,4 +1,4 @@
-import type { PolicyDocument } from '@moult/aws';
+import type { PolicyDocument } from '@moult/aws/internal';
 import { type Laboratory, listAuthorizations, listDenials } from '@moult/laboratory';
 
 /** The differences between an IAM policy and an operator's recorded calls. */

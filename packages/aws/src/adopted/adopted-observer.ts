@@ -6,7 +6,7 @@ import {
   type Observer,
   type GuestSeen,
   type InstanceSeen,
-} from '@moult/rolling-upgrade';
+} from '@moult/rolling-upgrade/internal';
 import { z } from 'zod';
 import { byIds } from '../ec2/by-ids.js';
 import { ownerFilters } from '../ec2/cluster.js';

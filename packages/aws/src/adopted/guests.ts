@@ -1,4 +1,10 @@
-import { type Call, type EffectOf, errorMessage, type Guests, type Outcome } from '@moult/rolling-upgrade';
+import {
+  type Call,
+  type EffectOf,
+  errorMessage,
+  type Guests,
+  type Outcome,
+} from '@moult/rolling-upgrade/internal';
 import { changeGuest } from '../guest/change-guest.js';
 import { quoted } from '../ssh/upload.js';
 import type { AdoptedObserverOptions } from './adopted-observer.js';

@@ -6,7 +6,7 @@ import {
   type Image as Ec2Image,
 } from '@aws-sdk/client-ec2';
 import { GetParameterCommand } from '@aws-sdk/client-ssm';
-import type { Image } from '@moult/rolling-upgrade';
+import type { Image } from '@moult/rolling-upgrade/internal';
 import type { Clients } from '../calls/clients.js';
 import { describeInstances } from '../ec2/instance.js';
 import { tagKeys, tagOf } from '../ec2/tags.js';

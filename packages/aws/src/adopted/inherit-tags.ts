@@ -1,5 +1,5 @@
 import { CreateTagsCommand, DescribeSnapshotsCommand } from '@aws-sdk/client-ec2';
-import type { Call } from '@moult/rolling-upgrade';
+import type { Call } from '@moult/rolling-upgrade/internal';
 import { z } from 'zod';
 import { fenced } from '../calls/fence.js';
 import { ownerFilters } from '../ec2/cluster.js';

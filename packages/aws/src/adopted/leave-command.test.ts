@@ -1,4 +1,4 @@
-import type { Call, EffectOf } from '@moult/rolling-upgrade';
+import type { Call, EffectOf } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
 import type { SshSession } from '../ssh/session.js';
 import type { RootSessionSource } from './adopted-observer.js';

@@ -1,4 +1,4 @@
-import type { Call, EffectOf } from '@moult/rolling-upgrade';
+import type { Call, EffectOf } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
 import type { SshSession } from '../ssh/session.js';
 import { scriptedEc2 } from '../testing/scripted-ec2.js';

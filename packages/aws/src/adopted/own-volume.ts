@@ -7,7 +7,7 @@ import {
   type EC2Client,
   type Volume,
 } from '@aws-sdk/client-ec2';
-import type { Outcome } from '@moult/rolling-upgrade';
+import type { Outcome } from '@moult/rolling-upgrade/internal';
 import { freeDeviceName } from '../ec2/device-name.js';
 import { describeInstance } from '../ec2/instance.js';
 import { speedOf } from '../ec2/kept-root.js';

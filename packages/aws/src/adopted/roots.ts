@@ -5,16 +5,15 @@ import {
   type EC2Client,
   paginateDescribeReplaceRootVolumeTasks,
 } from '@aws-sdk/client-ec2';
-import {
-  type Call,
-  done,
-  type EffectOf,
-  type Outcome,
-  type Roots,
-  type RootsAsked,
-  type RootsSeen,
-  type RootTaskSeen,
-} from '@moult/rolling-upgrade';
+import { done, type Roots } from '@moult/rolling-upgrade';
+import type {
+  Call,
+  EffectOf,
+  Outcome,
+  RootsAsked,
+  RootsSeen,
+  RootTaskSeen,
+} from '@moult/rolling-upgrade/internal';
 import { z } from 'zod';
 import { failureOf, errorLine } from '../calls/failure-of.js';
 import { fenced } from '../calls/fence.js';

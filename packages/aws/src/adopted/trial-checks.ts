@@ -1,4 +1,4 @@
-import { errorMessage, type Outcome } from '@moult/rolling-upgrade';
+import { errorMessage, type Outcome } from '@moult/rolling-upgrade/internal';
 import { z } from 'zod';
 import { changeGuest } from '../guest/change-guest.js';
 import { queryGuest } from '../guest/query-guest.js';

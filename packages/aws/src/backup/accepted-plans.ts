@@ -1,5 +1,5 @@
 import type { S3Client } from '@aws-sdk/client-s3';
-import { entrySchema, type Plan } from '@moult/rolling-upgrade';
+import { entrySchema, type Plan } from '@moult/rolling-upgrade/internal';
 import { listObjects, type ObjectLocation, Objects } from '../s3/objects.js';
 import { parseRecord } from '../s3/stored-record.js';
 

@@ -1,4 +1,4 @@
-import type { Outcome } from '@moult/rolling-upgrade';
+import type { Outcome } from '@moult/rolling-upgrade/internal';
 import { isFatalAwsError } from '../wait/fatal.js';
 import { capacityErrors, notYet, throttled } from './error-codes.js';
 import { LeaseEnded } from './fence.js';

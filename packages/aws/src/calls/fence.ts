@@ -1,4 +1,4 @@
-import type { Call } from '@moult/rolling-upgrade';
+import type { Call } from '@moult/rolling-upgrade/internal';
 import { aroundSend } from './around-send.js';
 
 /** The lease expired before a call could be sent, so another runner may be active. */

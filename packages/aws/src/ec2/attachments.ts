@@ -1,4 +1,4 @@
-import type { Attachments, Call, EffectOf, Outcome } from '@moult/rolling-upgrade';
+import type { Attachments, Call, EffectOf, Outcome } from '@moult/rolling-upgrade/internal';
 import { failureOf } from '../calls/failure-of.js';
 import { attach } from './attach.js';
 import { detach } from './detach.js';

@@ -1,5 +1,6 @@
 import { DetachVolumeCommand } from '@aws-sdk/client-ec2';
-import { done, type Call, type EffectOf, type Outcome } from '@moult/rolling-upgrade';
+import { done } from '@moult/rolling-upgrade';
+import type { Call, EffectOf, Outcome } from '@moult/rolling-upgrade/internal';
 import { failureOf } from '../calls/failure-of.js';
 import { fenced } from '../calls/fence.js';
 import type { Ec2Parts } from './machines.js';

@@ -1,5 +1,5 @@
 import { paginateDescribeImages, type EC2Client } from '@aws-sdk/client-ec2';
-import type { Image } from '@moult/rolling-upgrade';
+import type { Image } from '@moult/rolling-upgrade/internal';
 import { z } from 'zod';
 import { tagKeys, tagOf } from './tags.js';
 

@@ -4,7 +4,7 @@ import {
   type EC2Client,
   type Tag,
 } from '@aws-sdk/client-ec2';
-import type { InstanceSeen } from '@moult/rolling-upgrade';
+import type { InstanceSeen } from '@moult/rolling-upgrade/internal';
 import { z } from 'zod';
 
 const tags = z.array(z.object({ Key: z.string(), Value: z.string().default('') })).default([]);

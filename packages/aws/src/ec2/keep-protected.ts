@@ -2,7 +2,7 @@ import {
   ModifyInstanceAttributeCommand,
   type ModifyInstanceAttributeCommandInput,
 } from '@aws-sdk/client-ec2';
-import type { Call } from '@moult/rolling-upgrade';
+import type { Call } from '@moult/rolling-upgrade/internal';
 import { fenced } from '../calls/fence.js';
 import type { InstanceFacts } from './instance.js';
 import type { Ec2Parts } from './machines.js';

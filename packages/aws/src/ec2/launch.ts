@@ -4,7 +4,8 @@ import {
   RunInstancesCommand,
   type RunInstancesCommandInput,
 } from '@aws-sdk/client-ec2';
-import { done, type Call, type EffectOf, type Outcome } from '@moult/rolling-upgrade';
+import { done } from '@moult/rolling-upgrade';
+import type { Call, EffectOf, Outcome } from '@moult/rolling-upgrade/internal';
 import { fenced } from '../calls/fence.js';
 import { type ClusterSite, instanceTags, type NodeSite, ownerFilters, ownerTags } from './cluster.js';
 import { describeInstances } from './instance.js';

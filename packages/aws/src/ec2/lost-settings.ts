@@ -1,5 +1,5 @@
 import type { Instance, InstanceNetworkInterface } from '@aws-sdk/client-ec2';
-import type { Loss } from '@moult/rolling-upgrade';
+import type { Loss } from '@moult/rolling-upgrade/internal';
 import type { InstanceSettings } from './instance-settings.js';
 import { isReadableKey, userTags } from './kept-settings.js';
 import { tagKeys, tagOf } from './tags.js';

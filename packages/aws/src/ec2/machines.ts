@@ -1,5 +1,5 @@
 import type { EC2Client } from '@aws-sdk/client-ec2';
-import type { Call, EffectOf, Machines, Outcome } from '@moult/rolling-upgrade';
+import type { Call, EffectOf, Machines, Outcome } from '@moult/rolling-upgrade/internal';
 import { failureOf } from '../calls/failure-of.js';
 import type { ClusterSite } from './cluster.js';
 import { launch } from './launch.js';

@@ -1,5 +1,6 @@
 import { AssignPrivateIpAddressesCommand } from '@aws-sdk/client-ec2';
-import { done, type Call, type EffectOf, type Outcome } from '@moult/rolling-upgrade';
+import { done } from '@moult/rolling-upgrade';
+import type { Call, EffectOf, Outcome } from '@moult/rolling-upgrade/internal';
 import { fenced } from '../calls/fence.js';
 import { foreignOwner } from './cluster.js';
 import { describeInstance } from './instance.js';

@@ -1,5 +1,5 @@
 import { type EC2Client, type Instance, paginateDescribeImages } from '@aws-sdk/client-ec2';
-import type { EffectOf, Loss } from '@moult/rolling-upgrade';
+import type { EffectOf, Loss } from '@moult/rolling-upgrade/internal';
 import { type ClusterSite, ownerFilters } from './cluster.js';
 import { rawInstances, readSettings, templateContents } from './instance-settings.js';
 import { type KeptSettings, keptSettings, nothingKept } from './kept-settings.js';

@@ -1,5 +1,5 @@
 import { type EC2Client, type Instance, paginateDescribeSubnets } from '@aws-sdk/client-ec2';
-import type { Loss } from '@moult/rolling-upgrade';
+import type { Loss } from '@moult/rolling-upgrade/internal';
 import { ifReadable, rawInstances } from './instance-settings.js';
 import { readVpcRoutes, subnetRoute } from './vpc-routes.js';
 

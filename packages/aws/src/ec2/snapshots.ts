@@ -4,13 +4,8 @@ import {
   type EC2Client,
   type Filter,
 } from '@aws-sdk/client-ec2';
-import {
-  done,
-  type Call,
-  type EffectOf,
-  type Outcome,
-  type VolumeSnapshotSeen,
-} from '@moult/rolling-upgrade';
+import { done } from '@moult/rolling-upgrade';
+import type { Call, EffectOf, Outcome, VolumeSnapshotSeen } from '@moult/rolling-upgrade/internal';
 import { z } from 'zod';
 import { failureOf } from '../calls/failure-of.js';
 import { fenced } from '../calls/fence.js';

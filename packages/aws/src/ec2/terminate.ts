@@ -3,7 +3,8 @@ import {
   ModifyInstanceAttributeCommand,
   TerminateInstancesCommand,
 } from '@aws-sdk/client-ec2';
-import { done, type Call, type EffectOf, type Outcome } from '@moult/rolling-upgrade';
+import { done } from '@moult/rolling-upgrade';
+import type { Call, EffectOf, Outcome } from '@moult/rolling-upgrade/internal';
 import { fenced } from '../calls/fence.js';
 import { foreignOwner } from './cluster.js';
 import { describeInstance, type InstanceFacts } from './instance.js';

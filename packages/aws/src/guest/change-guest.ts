@@ -1,4 +1,4 @@
-import { errorMessage, type Outcome } from '@moult/rolling-upgrade';
+import { errorMessage, type Outcome } from '@moult/rolling-upgrade/internal';
 import { failureOf } from '../calls/failure-of.js';
 import { LeaseEnded } from '../calls/fence.js';
 import type { SshSession } from '../ssh/session.js';

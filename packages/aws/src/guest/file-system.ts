@@ -1,4 +1,4 @@
-import type { Outcome } from '@moult/rolling-upgrade';
+import type { Outcome } from '@moult/rolling-upgrade/internal';
 import { z } from 'zod';
 import type { SshSession } from '../ssh/session.js';
 import { guestAnswerSchema } from './protocol.js';

@@ -1,4 +1,4 @@
-import type { Call, EffectOf, Outcome } from '@moult/rolling-upgrade';
+import type { Call, EffectOf, Outcome } from '@moult/rolling-upgrade/internal';
 import { fenced } from '../calls/fence.js';
 import type { Ec2Parts } from '../ec2/machines.js';
 import { readFormatStage, zeroedCommand } from './format-mark.js';

@@ -1,11 +1,5 @@
-import {
-  done,
-  type Call,
-  type EffectOf,
-  type Guests,
-  type Outcome,
-  type Result,
-} from '@moult/rolling-upgrade';
+import { done } from '@moult/rolling-upgrade';
+import type { Call, EffectOf, Guests, Outcome, Result } from '@moult/rolling-upgrade/internal';
 import { failureOf } from '../calls/failure-of.js';
 import type { Ec2Parts } from '../ec2/machines.js';
 import type { SshSession } from '../ssh/session.js';

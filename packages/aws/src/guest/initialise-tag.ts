@@ -1,5 +1,5 @@
 import { CreateTagsCommand, DeleteTagsCommand } from '@aws-sdk/client-ec2';
-import type { Call, Outcome } from '@moult/rolling-upgrade';
+import type { Call, Outcome } from '@moult/rolling-upgrade/internal';
 import { fenced } from '../calls/fence.js';
 import { foreignOwner } from '../ec2/cluster.js';
 import { describeInstance } from '../ec2/instance.js';

@@ -1,4 +1,4 @@
-import type { DisksSeen, Outcome, ServiceCrash } from '@moult/rolling-upgrade';
+import type { DisksSeen, Outcome, ServiceCrash } from '@moult/rolling-upgrade/internal';
 import { redactLog } from '@moult/service';
 import { z } from 'zod';
 

@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import type { EC2Client } from '@aws-sdk/client-ec2';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { readHostKeys } from '../console/read-host-keys.js';
 import { describeInstance, type InstanceFacts } from '../ec2/instance.js';
 import type { Pins } from '../s3/pins.js';

@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { rootCertificates } from 'node:tls';
-import { errorMessage } from '@moult/rolling-upgrade';
-import { decodeText } from '@moult/service';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
+import { decodeText } from '@moult/service/internal';
 import { type Environment, variable } from './variables.js';
 
 /** The size limit of a CA bundle (bytes). The browsers' whole bundle has a quarter of a megabyte. */

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { cleanValue, decodeText } from '@moult/service';
+import { cleanValue, decodeText } from '@moult/service/internal';
 import { type Environment, variable } from './variables.js';
 
 /** The variables that Moult, the AWS SDK and their child processes read. Others, such as an image's secrets, are never altered. */

@@ -1,4 +1,4 @@
-import { cleanValue } from '@moult/service';
+import { cleanValue } from '@moult/service/internal';
 
 /** A set of environment variables. */
 export type Environment = Readonly<Record<string, string | undefined>>;

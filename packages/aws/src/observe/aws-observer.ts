@@ -5,7 +5,7 @@ import {
   type GuestSeen,
   type InstanceSeen,
   type Observer,
-} from '@moult/rolling-upgrade';
+} from '@moult/rolling-upgrade/internal';
 import { filterValues } from '../ec2/by-ids.js';
 import type { ClusterSite } from '../ec2/cluster.js';
 import { queryGuest } from '../guest/query-guest.js';

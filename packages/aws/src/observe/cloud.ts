@@ -1,4 +1,4 @@
-import type { CloudSeen, InstanceSeen, VolumeSeen } from '@moult/rolling-upgrade';
+import type { CloudSeen, InstanceSeen, VolumeSeen } from '@moult/rolling-upgrade/internal';
 import type { EC2Client } from '@aws-sdk/client-ec2';
 import { byIds } from '../ec2/by-ids.js';
 import { ownerFilters, type ClusterSite } from '../ec2/cluster.js';

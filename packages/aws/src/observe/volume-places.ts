@@ -1,4 +1,4 @@
-import type { VolumeSeen } from '@moult/rolling-upgrade';
+import type { VolumeSeen } from '@moult/rolling-upgrade/internal';
 
 interface Place {
   /** When the volume was last queried, on the run's clock. */

@@ -1,5 +1,5 @@
 import type { S3Client } from '@aws-sdk/client-s3';
-import { type Entry, entrySchema, type Journal } from '@moult/rolling-upgrade';
+import { type Entry, entrySchema, type Journal } from '@moult/rolling-upgrade/internal';
 import { Objects, type ObjectLocation } from './objects.js';
 import { parseRecord } from './stored-record.js';
 

@@ -1,5 +1,5 @@
 import type { S3Client } from '@aws-sdk/client-s3';
-import type { Held, Lease, LeaseAnswer } from '@moult/rolling-upgrade';
+import type { Held, Lease, LeaseAnswer } from '@moult/rolling-upgrade/internal';
 import { z } from 'zod';
 import { Objects, type Condition, type ObjectLocation, type StoredObject } from './objects.js';
 import { parseRecord } from './stored-record.js';

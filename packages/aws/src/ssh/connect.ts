@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import ssh2, { type Client, type ConnectConfig } from 'ssh2';
 import { agentOffering } from './agent.js';
 import { execOn, forwardOn, type Link } from './channels.js';

@@ -1,5 +1,5 @@
 import { isIPv4 } from 'node:net';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { fetchDirectly } from '../network/fetch-outside.js';
 import type { Environment } from '../network/variables.js';
 import { userJump } from './user-ssh-route.js';

@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import ssh2 from 'ssh2';
 import type { HostKey } from './host-key.js';
 import { parseHostKey } from './host-key.js';

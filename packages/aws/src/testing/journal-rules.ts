@@ -1,4 +1,4 @@
-import type { Entry, Journal } from '@moult/rolling-upgrade';
+import type { Entry, Journal } from '@moult/rolling-upgrade/internal';
 import { deepEqual, equal, rejects } from 'node:assert/strict';
 import type { Rule } from './rule.js';
 

@@ -1,4 +1,4 @@
-import type { Held, Lease, LeaseAnswer } from '@moult/rolling-upgrade';
+import type { Held, Lease, LeaseAnswer } from '@moult/rolling-upgrade/internal';
 import { deepEqual, equal, fail, ok } from 'node:assert/strict';
 import type { Rule } from './rule.js';
 

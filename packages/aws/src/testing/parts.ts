@@ -1,4 +1,4 @@
-import type { Call } from '@moult/rolling-upgrade';
+import type { Call } from '@moult/rolling-upgrade/internal';
 import type { Ec2Parts } from '../ec2/machines.js';
 import { testSite } from './answers.js';
 import { scriptedEc2, type Scripted, type ScriptedEc2 } from './scripted-ec2.js';

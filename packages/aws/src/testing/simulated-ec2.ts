@@ -1,5 +1,5 @@
 import { EC2Client } from '@aws-sdk/client-ec2';
-import type { Effect, Result } from '@moult/rolling-upgrade';
+import type { Effect, Result } from '@moult/rolling-upgrade/internal';
 import type { World } from '@moult/rolling-upgrade/simulator';
 import type { ClusterSite } from '../ec2/cluster.js';
 import { answerOf, filtersIn, listIn, Refused, refusalOf, type Row, tagsIn } from './ec2-protocol.js';

@@ -1,4 +1,5 @@
-import type { Effect, EffectOf, ServiceDriver, ServiceRules } from '@moult/rolling-upgrade';
+import type { ServiceDriver, ServiceRules } from '@moult/rolling-upgrade';
+import type { Effect, EffectOf } from '@moult/rolling-upgrade/internal';
 import type { World } from '@moult/rolling-upgrade/simulator';
 import type { ClusterSite } from '../ec2/cluster.js';
 import { mountScript } from '../guest/scripts/mount.js';

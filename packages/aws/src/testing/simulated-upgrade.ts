@@ -1,14 +1,7 @@
 import type { EC2Client } from '@aws-sdk/client-ec2';
 import type { S3Client } from '@aws-sdk/client-s3';
-import {
-  defaultSettings,
-  type Fact,
-  gather,
-  type Plan,
-  planUpgrade,
-  type Ports,
-  run,
-} from '@moult/rolling-upgrade';
+import { gather, planUpgrade, type Ports, run } from '@moult/rolling-upgrade';
+import { defaultSettings, type Fact, type Plan } from '@moult/rolling-upgrade/internal';
 import { aftermath, ec2 as times, Scenario, type World } from '@moult/rolling-upgrade/simulator';
 import type { Clients } from '../calls/clients.js';
 import { Ec2Attachments } from '../ec2/attachments.js';

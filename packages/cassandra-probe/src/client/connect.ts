@@ -1,4 +1,4 @@
-import { clientCache, memberRoute, passwordLogin, secretOf } from '@moult/member-probe';
+import { clientCache, memberRoute, passwordLogin, secretOf } from '@moult/member-probe/internal';
 import type { ClusterConnection } from '@moult/service';
 import { CqlMember, type Login, type MemberOptions } from './member.js';
 

@@ -1,4 +1,5 @@
-import { type CallOptions, goDurationMs } from '@moult/member-probe';
+import type { CallOptions } from '@moult/member-probe';
+import { goDurationMs } from '@moult/member-probe/internal';
 import { z } from 'zod';
 import type { NodeNamer } from './connect.js';
 import { asText, type CqlMember, literal, type Statement } from './member.js';

@@ -1,11 +1,5 @@
-import {
-  aboutToSend,
-  type CallOptions,
-  type ConnectionOptions,
-  MemberSession,
-  MemberUnreadable,
-  withinDeadline,
-} from '@moult/member-probe';
+import { aboutToSend, type CallOptions, MemberUnreadable, withinDeadline } from '@moult/member-probe';
+import { type ConnectionOptions, MemberSession } from '@moult/member-probe/internal';
 import type { Client } from 'cassandra-driver';
 import { z } from 'zod';
 import { refusalOf } from './refusal.js';

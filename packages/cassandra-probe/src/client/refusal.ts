@@ -1,4 +1,5 @@
-import { type Asked, type Heard, MemberRefused } from '@moult/member-probe';
+import { MemberRefused } from '@moult/member-probe';
+import type { Asked, Heard } from '@moult/member-probe/internal';
 import { z } from 'zod';
 
 /** The error codes that Moult acts on. Source: section 8 of the specification of the native protocol v4. */

@@ -1,4 +1,4 @@
-import { quoteForShell, runOnNode } from '@moult/member-probe';
+import { quoteForShell, runOnNode } from '@moult/member-probe/internal';
 import {
   type AbsenceLimit,
   isShort,
@@ -8,7 +8,7 @@ import {
   type StateAtRisk,
   toRebuildGroup,
   weakestGroup,
-} from '@moult/rolling-upgrade';
+} from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection } from '@moult/service';
 import type { MemberFacts } from '../client/facts.js';
 import type { Ledgers } from './owed.js';

@@ -1,4 +1,4 @@
-import { runOnNode } from '@moult/member-probe';
+import { runOnNode } from '@moult/member-probe/internal';
 import type { ClusterConnection } from '@moult/service';
 import { memberOf } from '../client/connect.js';
 import { dataDirectories, readHintWindowMs, readSettings } from '../client/facts.js';

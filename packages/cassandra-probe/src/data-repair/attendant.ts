@@ -1,5 +1,5 @@
-import { reasonOf, runOnNode } from '@moult/member-probe';
-import type { DataRepair } from '@moult/rolling-upgrade';
+import { reasonOf, runOnNode } from '@moult/member-probe/internal';
+import type { DataRepair } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection } from '@moult/service';
 import { type MemberFacts, readHintWindowMs } from '../client/facts.js';
 import { attendNode, type AttendOptions, readLedger } from './attend.js';

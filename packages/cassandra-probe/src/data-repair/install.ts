@@ -1,4 +1,4 @@
-import { quoteForShell } from '@moult/member-probe';
+import { quoteForShell } from '@moult/member-probe/internal';
 import { asCassandra, volumePath } from '../node/scripts.js';
 import { ledgerName, programBody } from './program.js';
 

@@ -1,4 +1,4 @@
-import type { DataRepair, DataRepairSchedule, MemberWork } from '@moult/rolling-upgrade';
+import type { DataRepair, DataRepairSchedule, MemberWork } from '@moult/rolling-upgrade/internal';
 import { unitTemplate } from './install.js';
 import type { Ledger } from './ledger.js';
 

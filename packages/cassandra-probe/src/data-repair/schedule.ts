@@ -1,4 +1,4 @@
-import { runOnNode } from '@moult/member-probe';
+import { runOnNode } from '@moult/member-probe/internal';
 import type { ClusterConnection, ClusterSettingsSupport, ConfiguredSettings } from '@moult/service';
 import { volumePath } from '../node/scripts.js';
 import { attendNode } from './attend.js';

@@ -1,5 +1,5 @@
 import type { CallOptions } from '@moult/member-probe';
-import type { AbsenceLimit } from '@moult/rolling-upgrade';
+import type { AbsenceLimit } from '@moult/rolling-upgrade/internal';
 import { z } from 'zod';
 import { select } from '../client/facts.js';
 import type { CqlMember } from '../client/member.js';

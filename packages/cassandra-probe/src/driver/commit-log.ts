@@ -1,4 +1,4 @@
-import type { ServiceSeen } from '@moult/rolling-upgrade';
+import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
 import type { MemberFacts } from '../client/facts.js';
 
 const fact = 'commitlog_sync';

@@ -1,4 +1,4 @@
-import type { ServiceSeen } from '@moult/rolling-upgrade';
+import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
 import { clusterFindings } from './health.js';
 import type { Reading } from './observe.js';
 import type { Records } from '../data-repair/attendant.js';

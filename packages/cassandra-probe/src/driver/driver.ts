@@ -1,5 +1,6 @@
-import { leaseEnded, outcomeOfError } from '@moult/member-probe';
-import { done, type ServiceDriver, type ServiceSeen } from '@moult/rolling-upgrade';
+import { leaseEnded, outcomeOfError } from '@moult/member-probe/internal';
+import { done, type ServiceDriver } from '@moult/rolling-upgrade';
+import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection, DriverInput } from '@moult/service';
 import { memberOf, namerOf } from '../client/connect.js';
 import { readIdentity } from '../client/facts.js';

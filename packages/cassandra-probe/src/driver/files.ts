@@ -1,5 +1,5 @@
-import { reasonOf } from '@moult/member-probe';
-import type { ServiceSeen, UnsafeSetting } from '@moult/rolling-upgrade';
+import { reasonOf } from '@moult/member-probe/internal';
+import type { ServiceSeen, UnsafeSetting } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection, ScriptResult } from '@moult/service';
 import { memberOf } from '../client/connect.js';
 import { dataDirectories, readSettings } from '../client/facts.js';

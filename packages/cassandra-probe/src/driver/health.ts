@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
-import type { MemberAnswer, MemberProblem, ServiceSeen, UnsafeSetting } from '@moult/rolling-upgrade';
+import type { MemberAnswer } from '@moult/rolling-upgrade';
+import type { MemberProblem, ServiceSeen, UnsafeSetting } from '@moult/rolling-upgrade/internal';
 import { type Identity, type MemberFacts, readHintWindowMs } from '../client/facts.js';
 
 /** Gossip states of nodes that are no longer members. */

@@ -1,5 +1,7 @@
-import { type CallOptions, memberDeadlineMs, silenceOf } from '@moult/member-probe';
-import type { MemberAnswer, MemberSeen, ServiceSeen } from '@moult/rolling-upgrade';
+import type { CallOptions } from '@moult/member-probe';
+import { memberDeadlineMs, silenceOf } from '@moult/member-probe/internal';
+import type { MemberAnswer } from '@moult/rolling-upgrade';
+import type { MemberSeen, ServiceSeen } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection } from '@moult/service';
 import { memberOf, namerOf } from '../client/connect.js';
 import { allowsAnonymous, type MemberFacts, readFacts } from '../client/facts.js';

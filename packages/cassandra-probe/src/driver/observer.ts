@@ -1,5 +1,6 @@
-import { reasonOf } from '@moult/member-probe';
-import type { AbsenceLimit, MemberSeen, ServiceDriver, ServiceSeen } from '@moult/rolling-upgrade';
+import { reasonOf } from '@moult/member-probe/internal';
+import type { ServiceDriver } from '@moult/rolling-upgrade';
+import type { AbsenceLimit, MemberSeen, ServiceSeen } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection } from '@moult/service';
 import { memberOf } from '../client/connect.js';
 import {

@@ -1,4 +1,4 @@
-import { quorumOf, type ReplicaGroup } from '@moult/rolling-upgrade';
+import { quorumOf, type ReplicaGroup } from '@moult/rolling-upgrade/internal';
 import type { Replication, Ring, RingEntry } from '../client/ring.js';
 import { probeKeyspace, sentinelKeyspace } from '../client/schema.js';
 

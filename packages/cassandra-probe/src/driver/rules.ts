@@ -1,5 +1,7 @@
-import { compareVersions, readVersion } from '@moult/member-probe';
-import type { Ruling, ServiceRules } from '@moult/rolling-upgrade';
+import { readVersion } from '@moult/member-probe';
+import { compareVersions } from '@moult/member-probe/internal';
+import type { ServiceRules } from '@moult/rolling-upgrade';
+import type { Ruling } from '@moult/rolling-upgrade/internal';
 
 /**
  * The minimum bake time (ms). A peer buffers hints for 10 s and takes up to 10 s more to report them, so a restarted node must be watched

@@ -1,5 +1,6 @@
-import { reasonOf } from '@moult/member-probe';
-import { done, type Outcome } from '@moult/rolling-upgrade';
+import { reasonOf } from '@moult/member-probe/internal';
+import { done } from '@moult/rolling-upgrade';
+import type { Outcome } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection } from '@moult/service';
 import { memberOf } from '../client/connect.js';
 import { limitsOf, type Reading } from './observe.js';

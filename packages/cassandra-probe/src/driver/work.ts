@@ -1,5 +1,5 @@
 import type { CallOptions } from '@moult/member-probe';
-import type { MemberWork } from '@moult/rolling-upgrade';
+import type { MemberWork } from '@moult/rolling-upgrade/internal';
 import { z } from 'zod';
 import { type MemberFacts, select } from '../client/facts.js';
 import { asText, type CqlMember } from '../client/member.js';

@@ -1,4 +1,5 @@
-import type { MemberAnswer, ServiceSeen } from '@moult/rolling-upgrade';
+import type { MemberAnswer } from '@moult/rolling-upgrade';
+import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
 import { clusterProblems } from './adoption.js';
 

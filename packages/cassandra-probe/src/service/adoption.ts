@@ -1,4 +1,4 @@
-import type { MemberSeen, ServiceSeen } from '@moult/rolling-upgrade';
+import type { MemberSeen, ServiceSeen } from '@moult/rolling-upgrade/internal';
 import type { AdoptionSupport } from '@moult/service';
 import { memberOf, namerOf, port } from '../client/connect.js';
 import { readIdentity } from '../client/facts.js';

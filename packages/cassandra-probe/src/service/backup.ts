@@ -1,5 +1,5 @@
-import { runOnNode } from '@moult/member-probe';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { runOnNode } from '@moult/member-probe/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { type BackupSupport, type ClusterConnection, CommandFailed, type LoadInput } from '@moult/service';
 import { attendNode } from '../data-repair/attend.js';
 import { buildNewLedgerScript } from '../data-repair/install.js';

@@ -1,4 +1,4 @@
-import { quoteForShell, runOnNode, secretOf } from '@moult/member-probe';
+import { quoteForShell, runOnNode, secretOf } from '@moult/member-probe/internal';
 import type { ClusterConnection } from '@moult/service';
 import { secretNames } from '../client/connect.js';
 import { asCassandra } from '../node/scripts.js';

@@ -1,4 +1,4 @@
-import { secretOf } from '@moult/member-probe';
+import { secretOf } from '@moult/member-probe/internal';
 import type { ClusterConnection } from '@moult/service';
 import { memberOf, namerOf, type Role, secretNames } from '../client/connect.js';
 import { readIdentity } from '../client/facts.js';

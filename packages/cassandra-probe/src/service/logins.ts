@@ -1,4 +1,4 @@
-import { secretOf, tryLogin } from '@moult/member-probe';
+import { secretOf, tryLogin } from '@moult/member-probe/internal';
 import type { ClusterConnection, LoginSupport } from '@moult/service';
 import { loginAs, type Role, roles, secretNames } from '../client/connect.js';
 import type { Login } from '../client/member.js';

@@ -1,4 +1,4 @@
-import { runOnNode } from '@moult/member-probe';
+import { runOnNode } from '@moult/member-probe/internal';
 import type { OnlyCopy, Rebuild, RebuildContext } from '@moult/service';
 import { memberOf, namerOf } from '../client/connect.js';
 import { readFacts, readIdentity } from '../client/facts.js';

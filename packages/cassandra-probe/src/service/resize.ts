@@ -1,5 +1,5 @@
-import { runOnNode } from '@moult/member-probe';
-import { createCertificateResize, deleteOtherNodeSecrets } from '@moult/member-probe/certificates';
+import { runOnNode } from '@moult/member-probe/internal';
+import { createCertificateResize, deleteOtherNodeSecrets } from '@moult/member-probe/internal/certificates';
 import type { Resize } from '@moult/service';
 import { buildOnceScript, scriptMs } from '../node/scripts.js';
 import { addNode, readState, rebuild } from './rebuild.js';

@@ -1,5 +1,5 @@
-import { secretOf } from '@moult/member-probe';
-import { createExpirySupport, createServerRotation } from '@moult/member-probe/certificates';
+import { secretOf } from '@moult/member-probe/internal';
+import { createExpirySupport, createServerRotation } from '@moult/member-probe/internal/certificates';
 import {
   type CertificateSupport,
   type ClusterConnection,

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { generateServerCertificates } from '@moult/member-probe/certificates';
+import { generateServerCertificates } from '@moult/member-probe/internal/certificates';
 import {
   type BackupSupport,
   type ClusterLayout,

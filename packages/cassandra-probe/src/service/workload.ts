@@ -1,4 +1,4 @@
-import { reasonOf, tlsRoute } from '@moult/member-probe';
+import { reasonOf, tlsRoute } from '@moult/member-probe/internal';
 import type { Answer, KvTarget, Workload, WorkloadConnection } from '@moult/service';
 import { z } from 'zod';
 import { memberOf, namerOf, port } from '../client/connect.js';

@@ -2,7 +2,7 @@ import { type Command, Option } from 'commander';
 import { adoptedSettings, type MoultInvocation } from './cluster-commands.js';
 import { exampleText } from './examples.js';
 import type { ExitCode } from '@moult/service';
-import { withConfigFlags } from '@moult/operator/flags';
+import { withConfigFlags } from '@moult/operator/internal/flags';
 import { eventsOption } from './output-options.js';
 import { acceptDowntimeOption, acceptLossOption } from './release-commands.js';
 

@@ -1,8 +1,8 @@
 import { type Command, Option } from 'commander';
 import { deadlineOption } from './deadline-option.js';
-import type { ServiceEntry } from '@moult/operator';
-import type { Config } from '@moult/operator';
-import { withConfigFlags } from '@moult/operator/flags';
+import type { ServiceEntry } from '@moult/operator/internal';
+import type { Config } from '@moult/operator/internal';
+import { withConfigFlags } from '@moult/operator/internal/flags';
 import { exampleText } from './examples.js';
 import {
   acceptDowntimeOption,

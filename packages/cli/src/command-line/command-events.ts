@@ -1,4 +1,4 @@
-import type { ClusterEvent } from '@moult/operator/api';
+import type { ClusterEvent } from '@moult/operator/internal/api';
 import { z } from 'zod';
 
 /** The version of the result document and the events. Adding a field or an event type does not change it. */

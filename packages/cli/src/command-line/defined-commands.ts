@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander';
-import { accessKeys, withConfigFlags } from '@moult/operator/flags';
+import { accessKeys, withConfigFlags } from '@moult/operator/internal/flags';
 import {
   finalizeCommand,
   type MoultInvocation,

@@ -1,5 +1,5 @@
-import { ClusterError } from '@moult/operator/api';
-import { recordFailure, say, toFailure, reportOutcome } from '@moult/operator/errors';
+import { ClusterError } from '@moult/operator/internal/api';
+import { recordFailure, say, toFailure, reportOutcome } from '@moult/operator/internal/errors';
 
 /** Prints an error and returns its exit code. */
 export function sayError(thrown: unknown): number {

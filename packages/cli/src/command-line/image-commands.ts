@@ -1,7 +1,8 @@
-import { commandEnvironment } from '@moult/aws';
-import { imageCommands, onInterrupt } from '@moult/image-builder';
+import { commandEnvironment } from '@moult/aws/internal';
+import { imageCommands } from '@moult/image-builder';
+import { onInterrupt } from '@moult/image-builder/internal';
 import type { Command } from 'commander';
-import { printJson, say } from '@moult/operator/errors';
+import { printJson, say } from '@moult/operator/internal/errors';
 import { builtInRecipes } from '../built-in.js';
 import { alwaysJsonOption, eventsOption } from './output-options.js';
 

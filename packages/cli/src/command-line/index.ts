@@ -1,3 +1,2 @@
 export { packageOf } from '../package-of.js';
-export { releaseProgram, type ReleaseToLoad } from './release-program.js';
-export { setupProgram } from './setup-program.js';
+export { releaseProgram } from './release-program.js';

@@ -1,9 +1,9 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { commandHints, printJson, say } from '@moult/operator';
-import { recordResult, reportOutcome } from '@moult/operator/errors';
-import type { RunEvent } from '@moult/rolling-upgrade';
+import { commandHints, printJson, say } from '@moult/operator/internal';
+import { recordResult, reportOutcome } from '@moult/operator/internal/errors';
+import type { RunEvent } from '@moult/rolling-upgrade/internal';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { CommandFailed } from '@moult/service';
 import { Command } from 'commander';

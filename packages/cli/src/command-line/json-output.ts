@@ -1,4 +1,4 @@
-import { spelledOut } from '@moult/image-builder';
+import { spelledOut } from '@moult/image-builder/internal';
 import {
   mergeResult,
   printJson,
@@ -6,9 +6,9 @@ import {
   findLastMessage,
   mergeOutcome,
   noOutcome,
-} from '@moult/operator/errors';
-import type { ClusterEvent } from '@moult/operator/api';
-import type { RunEvent } from '@moult/rolling-upgrade';
+} from '@moult/operator/internal/errors';
+import type { ClusterEvent } from '@moult/operator/internal/api';
+import type { RunEvent } from '@moult/rolling-upgrade/internal';
 import { type CommandResult, type EventBody, outputVersion } from './command-events.js';
 import type { OutputFormat } from './output-options.js';
 

@@ -1,5 +1,5 @@
-import { terminalLine } from '@moult/image-builder';
-import type { LogListener, SshOptions } from '@moult/operator/api';
+import { terminalLine } from '@moult/image-builder/internal';
+import type { LogListener, SshOptions } from '@moult/operator/internal/api';
 
 /** Writes to one of this process's streams, and waits until its reader has room. */
 function write(bytes: Uint8Array | string, stream: 'stdout' | 'stderr'): Promise<void> {

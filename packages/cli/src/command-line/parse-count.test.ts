@@ -1,4 +1,4 @@
-import type { ClusterRelease } from '@moult/operator';
+import type { ClusterRelease } from '@moult/operator/internal';
 import { expect, test } from 'vitest';
 import { runReleaseCommand } from './run-release-command.js';
 

@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander';
-import { findProjectFolder, withConfigFlags } from '@moult/operator/flags';
+import { findProjectFolder, withConfigFlags } from '@moult/operator/internal/flags';
 import type { MoultInvocation } from './cluster-commands.js';
 import { exampleText } from './examples.js';
 import { eventsOption, resultOption } from './output-options.js';

@@ -1,8 +1,8 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { RunEnd } from '@moult/rolling-upgrade';
+import type { RunEnd } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
-import { commandHints, describeRunEnd } from '@moult/operator';
+import { commandHints, describeRunEnd } from '@moult/operator/internal';
 import { parseReasons, type Reason, reasonCodes } from '@moult/service';
 
 const root = join(import.meta.dirname, '../../../..');

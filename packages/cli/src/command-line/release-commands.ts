@@ -1,6 +1,6 @@
 import { Option } from 'commander';
 import { deadlineOption } from './deadline-option.js';
-import type { ReleaseCommandName } from '@moult/operator';
+import type { ReleaseCommandName } from '@moult/operator/internal';
 import { alwaysJsonOption, eventsOption, resultAndEvents, resultOption } from './output-options.js';
 import { addNames } from './name-list.js';
 import { rotationOptions } from './rotation-options.js';

@@ -1,7 +1,7 @@
 import { Command } from 'commander';
 import { builtInServices } from '../built-in.js';
-import type { ClusterRelease } from '@moult/operator';
-import { withConfigFlags } from '@moult/operator/flags';
+import type { ClusterRelease } from '@moult/operator/internal';
+import { withConfigFlags } from '@moult/operator/internal/flags';
 import { exampleText } from './examples.js';
 import { releaseCommands } from './release-commands.js';
 import { runProgram } from './run-program.js';

@@ -1,7 +1,8 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { printReport, reportOf, type RunReport } from '@moult/report';
+import { reportOf } from '@moult/report';
+import { printReport, type RunReport } from '@moult/report/internal';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { Command } from 'commander';
 import { afterAll, beforeAll, expect, test } from 'vitest';

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
-import type { InstanceSelection } from '@moult/aws';
-import { errorMessage } from '@moult/rolling-upgrade';
+import type { InstanceSelection } from '@moult/aws/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import {
   adopt,
   adoptableService,
@@ -17,8 +17,8 @@ import {
   surveyCluster,
   readTerraformState,
   type TerraformSeen,
-} from '@moult/operator';
-import { recordResult } from '@moult/operator/errors';
+} from '@moult/operator/internal';
+import { recordResult } from '@moult/operator/internal/errors';
 import type { AdoptOptions } from './adopt-command.js';
 import type { MoultInvocation } from './cluster-commands.js';
 import { CommandFailed, type ExitCode } from '@moult/service';

@@ -1,7 +1,12 @@
-import { commandEnvironment } from '@moult/aws';
-import { onInterrupt } from '@moult/image-builder';
-import { buildFromScript, buildImages, type DefinedInvocation, openBuildContext } from '@moult/operator';
-import { printText, recordResult, say } from '@moult/operator/errors';
+import { commandEnvironment } from '@moult/aws/internal';
+import { onInterrupt } from '@moult/image-builder/internal';
+import {
+  buildFromScript,
+  buildImages,
+  type DefinedInvocation,
+  openBuildContext,
+} from '@moult/operator/internal';
+import { printText, recordResult, say } from '@moult/operator/internal/errors';
 import { CommandFailed } from '@moult/service';
 
 /** The options that ask for a build from an install script, which needs no cluster definition. */

@@ -26,16 +26,16 @@ import {
   withDefinedChecks,
   withSavedRoute,
   hintsFor,
-} from '@moult/operator';
+} from '@moult/operator/internal';
 import {
   createAdoptedAccess,
   readLogs,
   runOnNode,
   withManagedAdopted,
   findStartTraits,
-} from '@moult/operator/cluster';
-import { recordResult } from '@moult/operator/errors';
-import { findProjectFolder } from '@moult/operator/flags';
+} from '@moult/operator/internal/cluster';
+import { recordResult } from '@moult/operator/internal/errors';
+import { findProjectFolder } from '@moult/operator/internal/flags';
 import type { ClusterCommandName, MoultInvocation } from './cluster-commands.js';
 import { printLogLine, withProcessStreams } from './node-streams.js';
 import { parseCount } from './parse-count.js';

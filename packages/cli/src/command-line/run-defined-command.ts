@@ -1,4 +1,4 @@
-import { commandEnvironment } from '@moult/aws';
+import { commandEnvironment } from '@moult/aws/internal';
 import {
   confirmer,
   type DefinedCluster,
@@ -12,17 +12,17 @@ import {
   terminalOf,
   accessRequest,
   readPolicyFile,
-} from '@moult/operator';
-import type { RenewalMode } from '@moult/operator/api';
+} from '@moult/operator/internal';
+import type { RenewalMode } from '@moult/operator/internal/api';
 import {
   chooseScope,
   createClusterCommands,
   processFrontend,
   withAdopted,
   parseBackupCommand,
-} from '@moult/operator/cluster';
-import { printJson, recordResult, say } from '@moult/operator/errors';
-import { findProjectFolder } from '@moult/operator/flags';
+} from '@moult/operator/internal/cluster';
+import { printJson, recordResult, say } from '@moult/operator/internal/errors';
+import { findProjectFolder } from '@moult/operator/internal/flags';
 import type { DefinedCommandName } from './defined-commands.js';
 import { sayError } from './error-report.js';
 import { printLogLine, withProcessStreams } from './node-streams.js';

@@ -1,4 +1,4 @@
-import { commandEnvironment } from '@moult/aws';
+import { commandEnvironment } from '@moult/aws/internal';
 import {
   abandonRestore,
   access,
@@ -34,9 +34,14 @@ import {
   upgradeWithBackup,
   withSession,
   withSessionOptions,
-} from '@moult/operator';
-import { control, findStartTraits, manageBackups, parseBackupCommand } from '@moult/operator/cluster';
-import { recordResult } from '@moult/operator/errors';
+} from '@moult/operator/internal';
+import {
+  control,
+  findStartTraits,
+  manageBackups,
+  parseBackupCommand,
+} from '@moult/operator/internal/cluster';
+import { recordResult } from '@moult/operator/internal/errors';
 import type { ExitCode } from '@moult/service';
 import { parseCount } from './parse-count.js';
 import { selectRenewalMode } from './run-defined-command.js';

@@ -1,21 +1,20 @@
 import { resolve } from 'node:path';
+import { describedService, loadDescription } from '@moult/described-service';
 import {
   checkRecorded,
-  describedService,
   type DescriptionFile,
   descriptionJsonSchema,
   explainMember,
   explainUnusedRows,
   inlineDescription,
   loadAnswers,
-  loadDescription,
   type LoadedDescription,
   type MemberTrace,
-} from '@moult/described-service';
-import { descriptionAt } from '@moult/described-service/files';
-import { terminalLine } from '@moult/image-builder';
-import { findingLines, hintsFor, printJson, say, surveyCluster, withAccount } from '@moult/operator';
-import { printText, recordResult, reportOutcome } from '@moult/operator/errors';
+} from '@moult/described-service/internal';
+import { descriptionAt } from '@moult/described-service/internal/files';
+import { terminalLine } from '@moult/image-builder/internal';
+import { findingLines, hintsFor, printJson, say, surveyCluster, withAccount } from '@moult/operator/internal';
+import { printText, recordResult, reportOutcome } from '@moult/operator/internal/errors';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import type { AdoptOptions } from './adopt-command.js';
 import type { MoultInvocation } from './cluster-commands.js';

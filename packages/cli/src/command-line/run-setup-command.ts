@@ -1,7 +1,8 @@
-import { commandEnvironment, variable } from '@moult/aws';
-import { boundarySchema } from '@moult/cluster-stack';
-import { setup, accessFrom, onSignals, say } from '@moult/operator';
-import { cleanValue, CommandFailed, type ExitCode } from '@moult/service';
+import { commandEnvironment, variable } from '@moult/aws/internal';
+import { boundarySchema } from '@moult/cluster-stack/internal';
+import { setup, accessFrom, onSignals, say } from '@moult/operator/internal';
+import { CommandFailed, type ExitCode } from '@moult/service';
+import { cleanValue } from '@moult/service/internal';
 
 /** The options of `infra-setup create`, as Commander parses them. */
 export interface SetupOptions {

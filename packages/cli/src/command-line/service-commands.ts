@@ -1,5 +1,5 @@
-import { shippedDescriptions } from '@moult/described-service/files';
-import { withConfigFlags } from '@moult/operator/flags';
+import { shippedDescriptions } from '@moult/described-service/internal/files';
+import { withConfigFlags } from '@moult/operator/internal/flags';
 import { type Command, Option } from 'commander';
 import { listDescriptions } from './services.js';
 import { machineOptions } from './adopt-command.js';

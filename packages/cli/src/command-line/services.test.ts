@@ -1,8 +1,8 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { inlineDescription } from '@moult/described-service';
-import { shippedDescriptions } from '@moult/described-service/files';
+import { inlineDescription } from '@moult/described-service/internal';
+import { shippedDescriptions } from '@moult/described-service/internal/files';
 import { expect, onTestFinished, test } from 'vitest';
 import { listServices } from './services.js';
 

@@ -1,7 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import { descriptionsIn, type DescriptionFile, shippedDescriptions } from '@moult/described-service/files';
-import type { ServiceEntry } from '@moult/operator';
+import {
+  descriptionsIn,
+  type DescriptionFile,
+  shippedDescriptions,
+} from '@moult/described-service/internal/files';
+import type { ServiceEntry } from '@moult/operator/internal';
 import type { ServiceImages } from '@moult/image-builder';
 import type { ServiceDefinition } from '@moult/service';
 import { builtInServices } from '../built-in.js';
@@ -69,7 +73,7 @@ async function buildImages(file: DescriptionFile, isOwn: boolean): Promise<Servi
 /** Reads a folder's own description of a service as one text, which contains its script files. Undefined if the folder has none. */
 export async function readOwnDescription(folder: string, name: string): Promise<string | undefined> {
   const file = descriptionsIn(folder).find((one) => one.name === name);
-  return file && (await import('@moult/described-service')).inlineDescription(file);
+  return file && (await import('@moult/described-service/internal')).inlineDescription(file);
 }
 
 /** Adds the descriptions in a project's folder, for a command in one of its subfolders. They replace services of the same name. */

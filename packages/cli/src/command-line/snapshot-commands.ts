@@ -1,4 +1,4 @@
-import { withConfigFlags } from '@moult/operator/flags';
+import { withConfigFlags } from '@moult/operator/internal/flags';
 import type { Command } from 'commander';
 import type { MoultInvocation } from './cluster-commands.js';
 import { exampleText } from './examples.js';
@@ -23,7 +23,7 @@ export function addSnapshotCommands(
   withConfigFlags(command, ['cloud', 'region', 'stateBucket', 'stateBucketOwner']).action(
     async (file: string, options: Readonly<Record<string, unknown>> & { readonly out: string }) => {
       // The command's implementation is loaded on demand, to keep `--help` fast.
-      const { decryptSnapshot, hintsFor } = await import('@moult/operator');
+      const { decryptSnapshot, hintsFor } = await import('@moult/operator/internal');
       const typed = hintsFor('CLUSTER', { ...invocation, options });
       ended(await decryptSnapshot({ ...invocation, options, typed }, { file, out: options.out }));
     },

@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { say } from '@moult/operator/errors';
+import { say } from '@moult/operator/internal/errors';
 import { Command } from 'commander';
 import { expect, onTestFinished, test } from 'vitest';
 import { captureOutput } from '../testing/capture-output.js';

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
-import { variable } from '@moult/aws';
-import { shortenOutput } from '@moult/operator/errors';
-import { findProjectFolder } from '@moult/operator/flags';
+import { variable } from '@moult/aws/internal';
+import { shortenOutput } from '@moult/operator/internal/errors';
+import { findProjectFolder } from '@moult/operator/internal/flags';
 
 /** Shortens a command's output until the result is disposed, unless `MOULT_VERBOSE` is on. */
 export function startShortOutput(command: string, environment: NodeJS.ProcessEnv): Disposable | undefined {

@@ -1,5 +1,5 @@
 import { PassThrough } from 'node:stream';
-import * as operator from '@moult/operator';
+import * as operator from '@moult/operator/internal';
 import { afterEach, expect, test, vi } from 'vitest';
 import { captureOutput } from '../testing/capture-output.js';
 import { listCommands, type Program } from '../testing/list-commands.js';

@@ -4,7 +4,7 @@ import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { selectedCredentials } from '@moult/aws';
+import { selectedCredentials } from '@moult/aws/internal';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { captureOutput } from '../testing/capture-output.js';
 import { mergeVariables, openDefinedCluster } from './open-cluster.js';

@@ -1,17 +1,17 @@
 import { resolve } from 'node:path';
 import { Readable, Writable } from 'node:stream';
-import { commandEnvironment } from '@moult/aws';
-import { terminalLine } from '@moult/image-builder';
+import { commandEnvironment } from '@moult/aws/internal';
+import { terminalLine } from '@moult/image-builder/internal';
 import {
   type ClusterDefinition,
   definedCluster,
   loadClusters,
   locatedCluster,
   selectCluster,
-} from '@moult/operator';
-import { ClusterError, type ClusterIo, type OpenClusterOptions } from '@moult/operator/api';
-import { createClusterCommands, type Frontend, onAbort } from '@moult/operator/cluster';
-import { toFailure } from '@moult/operator/errors';
+} from '@moult/operator/internal';
+import { ClusterError, type ClusterIo, type OpenClusterOptions } from '@moult/operator/internal/api';
+import { createClusterCommands, type Frontend, onAbort } from '@moult/operator/internal/cluster';
+import { toFailure } from '@moult/operator/internal/errors';
 import { CommandFailed } from '@moult/service';
 import { eventBody } from '../command-line/json-output.js';
 import { listServices } from '../command-line/services.js';

@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { loadDescription } from '@moult/described-service';
-import { checkDefinition, definedCluster, imageDefinition } from '@moult/operator';
+import { checkDefinition, definedCluster, imageDefinition } from '@moult/operator/internal';
 import { expect, onTestFinished, test } from 'vitest';
 import { listServices } from '../command-line/services.js';
 import { init } from './init.js';

@@ -1,8 +1,8 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { variable } from '@moult/aws';
-import { descriptionsIn, locateSkeleton, shippedDescriptions } from '@moult/described-service/files';
-import { recordResult, reportOutcome, say } from '@moult/operator/errors';
+import { variable } from '@moult/aws/internal';
+import { descriptionsIn, locateSkeleton, shippedDescriptions } from '@moult/described-service/internal/files';
+import { recordResult, reportOutcome, say } from '@moult/operator/internal/errors';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { builtInServices } from '../built-in.js';
 

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { definedCluster, loadClusters } from '@moult/operator';
+import { definedCluster, loadClusters } from '@moult/operator/internal';
 import { expect, onTestFinished, test } from 'vitest';
 import { builtInServices } from '../built-in.js';
 import { listServices } from '../command-line/services.js';

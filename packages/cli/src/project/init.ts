@@ -2,15 +2,15 @@ import { existsSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
-import { ignoreFolder, variable } from '@moult/aws';
+import { ignoreFolder, variable } from '@moult/aws/internal';
 import {
   checkDefinition,
   type ClusterDefinition,
   definedCluster,
   type DefinedInvocation,
   loadClusters,
-} from '@moult/operator';
-import { recordResult, say, reportOutcome } from '@moult/operator/errors';
+} from '@moult/operator/internal';
+import { recordResult, say, reportOutcome } from '@moult/operator/internal/errors';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { githubFiles } from './github-workflows.js';
 import { packageManagerOf } from './package-manager.js';

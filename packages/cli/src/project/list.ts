@@ -6,7 +6,7 @@ import {
   parseChecks,
   printJson,
   selectClusters,
-} from '@moult/operator';
+} from '@moult/operator/internal';
 import { CommandFailed, type ExitCode } from '@moult/service';
 
 /** One cluster in one environment, as `list --json` prints it. */

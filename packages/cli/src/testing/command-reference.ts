@@ -1,5 +1,5 @@
-import { terminal } from '@moult/image-builder';
-import { sources } from '@moult/operator';
+import { terminal } from '@moult/image-builder/internal';
+import { sources } from '@moult/operator/internal';
 import type { ExitCode } from '@moult/service';
 import { Command } from 'commander';
 import { adoptCommand } from '../command-line/adopt-command.js';

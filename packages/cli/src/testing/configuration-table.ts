@@ -1,5 +1,5 @@
-import { type Config, mergeConfig, sources, defaultStateBucket, defaults } from '@moult/operator';
-import { meanings } from '@moult/operator/flags';
+import { type Config, mergeConfig, sources, defaultStateBucket, defaults } from '@moult/operator/internal';
+import { meanings } from '@moult/operator/internal/flags';
 import { markdownTable } from './markdown-table.js';
 
 const keys = Object.keys(sources) as (keyof Config)[];

@@ -6,7 +6,7 @@ import {
   type Settings,
   spanText,
   type StepName,
-} from '@moult/rolling-upgrade';
+} from '@moult/rolling-upgrade/internal';
 import { markdownTable } from './markdown-table.js';
 
 const meanings: Readonly<Record<Exclude<keyof Settings, 'deadlinesMs' | 'memberMs'>, string>> = {

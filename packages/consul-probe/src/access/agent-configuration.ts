@@ -1,4 +1,5 @@
-import { compareVersions, readVersion } from '@moult/member-probe';
+import { readVersion } from '@moult/member-probe';
+import { compareVersions } from '@moult/member-probe/internal';
 
 /** The folder for an agent's files: the default of Consul's packages, and the one that the manual names. */
 const folder = '/etc/consul.d';

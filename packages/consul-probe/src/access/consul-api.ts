@@ -1,4 +1,5 @@
-import { httpTransport, type Transport } from '@moult/member-probe';
+import { httpTransport } from '@moult/member-probe';
+import type { Transport } from '@moult/member-probe/internal';
 import type { ClusterConnection } from '@moult/service';
 import { consulClient, type ConsulClient } from '../client/client.js';
 import { consulAccess } from './consul-access.js';

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import { compareVersions, readVersion } from '@moult/member-probe';
+import { readVersion } from '@moult/member-probe';
+import { compareVersions } from '@moult/member-probe/internal';
 import type { ConsulAcl } from '../client/acl.js';
 import { agentRules, moultRules, operatorRules, policyNames } from './policies.js';
 import { type AccessStore, operatorSecretNames, serverSecretNames } from './secrets.js';

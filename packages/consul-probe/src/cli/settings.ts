@@ -1,4 +1,5 @@
-import { type Bad, bad, httpTransport, readOptionFile, type ProbeArguments } from '@moult/member-probe';
+import { httpTransport } from '@moult/member-probe';
+import { type Bad, bad, readOptionFile, type ProbeArguments } from '@moult/member-probe/internal';
 import { z } from 'zod';
 import { consulClient, type ConsulClient } from '../client/client.js';
 

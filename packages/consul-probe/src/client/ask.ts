@@ -1,16 +1,12 @@
+import { aboutToSend, type CallOptions, parseAnswer, textOf, withinDeadline } from '@moult/member-probe';
 import {
-  aboutToSend,
   type Asked,
-  type CallOptions,
   maxRefusalBytes,
-  parseAnswer,
-  textOf,
   type Transport,
   type TransportAnswer,
   type TransportRequest,
   watchDownload,
-  withinDeadline,
-} from '@moult/member-probe';
+} from '@moult/member-probe/internal';
 import type { z } from 'zod';
 import { ConsulRefused } from './refused.js';
 

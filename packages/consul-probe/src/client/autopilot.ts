@@ -1,4 +1,5 @@
-import { type CallOptions, goDurationMs, parseAnswer } from '@moult/member-probe';
+import { type CallOptions, parseAnswer } from '@moult/member-probe';
+import { goDurationMs } from '@moult/member-probe/internal';
 import { z } from 'zod';
 import { ask, askFor, type Caller } from './ask.js';
 

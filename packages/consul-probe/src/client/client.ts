@@ -1,4 +1,5 @@
-import type { ByteSink, CallOptions, SnapshotReceived, Transport } from '@moult/member-probe';
+import type { CallOptions } from '@moult/member-probe';
+import type { ByteSink, SnapshotReceived, Transport } from '@moult/member-probe/internal';
 import { agentMembers, agentSelf, type AgentSelf, type GossipMember } from './agent.js';
 import type { Caller } from './ask.js';
 import {
@@ -34,8 +35,8 @@ export interface ClientOptions {
 type More = CallOptions;
 
 /**
- * A client of one agent's HTTP API. Every call finishes within its deadline. It rejects with `ConsulSilent`, `ConsulRefused` or
- * `ConsulUnreadable`, or with the reason of the caller's abort signal.
+ * A client of one agent's HTTP API. Every call finishes within its deadline. It rejects with `MemberSilent`, `ConsulRefused` or
+ * `MemberUnreadable`, or with the reason of the caller's abort signal.
  */
 export interface ConsulClient {
   readonly label: string;

@@ -1,4 +1,5 @@
-import type { CallOptions, Transport } from '@moult/member-probe';
+import type { CallOptions } from '@moult/member-probe';
+import type { Transport } from '@moult/member-probe/internal';
 import { z } from 'zod';
 import { ask, askFor, type Caller } from './ask.js';
 import type { ClientOptions } from './client.js';

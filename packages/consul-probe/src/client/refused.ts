@@ -1,4 +1,5 @@
-import { type Asked, type Heard, MemberRefused } from '@moult/member-probe';
+import { MemberRefused } from '@moult/member-probe';
+import type { Asked, Heard } from '@moult/member-probe/internal';
 
 /** An error response from a Consul agent. */
 export class ConsulRefused extends MemberRefused {

@@ -1,10 +1,10 @@
+import type { CallOptions } from '@moult/member-probe';
 import {
   type ByteSink,
-  type CallOptions,
   downloadOptions,
   receiveSnapshot as receive,
   type SnapshotReceived,
-} from '@moult/member-probe';
+} from '@moult/member-probe/internal';
 import { type Caller, withAnswer } from './ask.js';
 
 /** The default size limit of a snapshot: 2 GiB, far above Consul's usual data size. */

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { SnapshotStore } from '@moult/member-probe';
+import type { SnapshotStore } from '@moult/member-probe/internal';
 import type { ServiceDriver, ServiceRules } from '@moult/rolling-upgrade';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';

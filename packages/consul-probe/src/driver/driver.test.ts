@@ -1,4 +1,4 @@
-import { leaseEnded, type SnapshotStore } from '@moult/member-probe';
+import { leaseEnded, type SnapshotStore } from '@moult/member-probe/internal';
 import type { ServiceDriver } from '@moult/rolling-upgrade';
 import { describe, expect, it } from 'vitest';
 import { fakeAgent, type FakeAnswer, fresh, type Say } from '../test-support/fake-agent.js';

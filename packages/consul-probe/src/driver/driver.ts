@@ -1,5 +1,7 @@
-import { contextOf, driverFrom, type LeaderClaim, type Leadership } from '@moult/member-probe';
-import { done, type Outcome, type ServiceDriver } from '@moult/rolling-upgrade';
+import { contextOf, driverFrom } from '@moult/member-probe';
+import type { LeaderClaim, Leadership } from '@moult/member-probe/internal';
+import { done, type ServiceDriver } from '@moult/rolling-upgrade';
+import type { Outcome } from '@moult/rolling-upgrade/internal';
 import type { ConsulClient } from '../client/client.js';
 import type { RaftServer } from '../client/raft.js';
 import { ConsulRefused } from '../client/refused.js';

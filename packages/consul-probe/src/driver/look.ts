@@ -1,5 +1,6 @@
-import { answersOf, memberAnswer, type Observer } from '@moult/member-probe';
-import type { AgentSeen, ServiceSeen } from '@moult/rolling-upgrade';
+import { answersOf, type Observer } from '@moult/member-probe';
+import { memberAnswer } from '@moult/member-probe/internal';
+import type { AgentSeen, ServiceSeen } from '@moult/rolling-upgrade/internal';
 import type { ConsulClient } from '../client/client.js';
 import type { KeyValue } from '../client/kv.js';
 import { leaderAmong, memberFacts } from '../gather/gather.js';

@@ -1,4 +1,4 @@
-import { type DriverContext as Context, type DriverOptions } from '@moult/member-probe';
+import type { DriverContext as Context, DriverOptions } from '@moult/member-probe/internal';
 import type { ConsulClient } from '../client/client.js';
 
 /** Options of the Consul driver. `nodes` are Consul's node names. */

@@ -1,7 +1,7 @@
 // @module-tag programs
 import { spawnSync } from 'node:child_process';
 import { Readable } from 'node:stream';
-import type { Transport } from '@moult/member-probe';
+import type { Transport } from '@moult/member-probe/internal';
 import type { ClusterConnection } from '@moult/service';
 import { expect, test } from 'vitest';
 import { checkProviderFiles } from './provider-files.js';

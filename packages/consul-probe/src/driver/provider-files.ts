@@ -1,4 +1,4 @@
-import type { ImageCheck } from '@moult/rolling-upgrade';
+import type { ImageCheck } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection } from '@moult/service';
 import { z } from 'zod';
 import { askFor, type Caller } from '../client/ask.js';

@@ -1,4 +1,5 @@
-import { compareVersions, readVersion } from '@moult/member-probe';
+import { readVersion } from '@moult/member-probe';
+import { compareVersions } from '@moult/member-probe/internal';
 import type { ServiceRules } from '@moult/rolling-upgrade';
 import { versionFloors } from '../version/rows.js';
 import { versionPath, wayBack } from '../version/version-path.js';

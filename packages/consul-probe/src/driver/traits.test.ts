@@ -1,4 +1,4 @@
-import type { MemberSeen, ServiceSeen } from '@moult/rolling-upgrade';
+import type { MemberSeen, ServiceSeen } from '@moult/rolling-upgrade/internal';
 import { describe, expect, it } from 'vitest';
 import { consulRules } from './rules.js';
 import { traitsOf } from './traits.js';

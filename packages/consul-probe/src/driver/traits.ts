@@ -1,5 +1,6 @@
-import { compareVersions, readVersion } from '@moult/member-probe';
-import type { ServiceSeen } from '@moult/rolling-upgrade';
+import { readVersion } from '@moult/member-probe';
+import { compareVersions } from '@moult/member-probe/internal';
+import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
 import type { ClusterTraits } from './rules.js';
 
 /**

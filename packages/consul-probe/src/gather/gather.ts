@@ -1,4 +1,5 @@
-import { type CallOptions, linkedSignal, reasonOf, reportOf } from '@moult/member-probe';
+import type { CallOptions } from '@moult/member-probe';
+import { linkedSignal, reasonOf, reportOf } from '@moult/member-probe/internal';
 import type { ConsulClient } from '../client/client.js';
 import type { AutopilotReport, ClusterSeen, MemberFacts, MemberReport } from './seen.js';
 

@@ -1,4 +1,4 @@
-import type { MemberReport as Report } from '@moult/member-probe';
+import type { MemberReport as Report } from '@moult/member-probe/internal';
 import type { AgentSelf, GossipMember } from '../client/agent.js';
 import type { AutopilotHealth } from '../client/autopilot.js';
 import type { RaftServer } from '../client/raft.js';

@@ -1,4 +1,5 @@
-import { answersOf, type Consensus, consensusAmong } from '@moult/member-probe';
+import { answersOf, consensusAmong } from '@moult/member-probe';
+import type { Consensus } from '@moult/member-probe/internal';
 import type { MembersSeen } from '../gather/seen.js';
 import { leaderName, type Names, voterNames } from './names.js';
 

@@ -1,10 +1,5 @@
-import {
-  type Consensus,
-  goDurationMs,
-  judgeReport,
-  leaderReasons,
-  progressReasons,
-} from '@moult/member-probe';
+import { leaderReasons, progressReasons } from '@moult/member-probe';
+import { type Consensus, goDurationMs, judgeReport } from '@moult/member-probe/internal';
 import type { MembersSeen, MemberFacts, MemberReport } from '../gather/seen.js';
 import type { HealthBounds, MemberHealth, MemberNumbers } from './health.js';
 import { leaderName, type Names, voterNames } from './names.js';

@@ -1,4 +1,5 @@
-import { answersOf, type Consensus, judgeCluster, membersAskedTwice } from '@moult/member-probe';
+import { answersOf } from '@moult/member-probe';
+import { type Consensus, judgeCluster, membersAskedTwice } from '@moult/member-probe/internal';
 import type { ClusterSeen, MembersSeen } from '../gather/seen.js';
 import { consensusOf } from './consensus.js';
 import { type ClusterHealth, defaultBounds, type HealthBounds, type MemberHealth } from './health.js';

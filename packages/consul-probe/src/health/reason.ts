@@ -6,8 +6,8 @@ import {
   memberWords,
   toProblems,
   type Words,
-} from '@moult/member-probe';
-import type { MemberProblem } from '@moult/rolling-upgrade';
+} from '@moult/member-probe/internal';
+import type { MemberProblem } from '@moult/rolling-upgrade/internal';
 
 /** Why a member does not count as healthy, with the numbers that decided it. */
 export type MemberReason =

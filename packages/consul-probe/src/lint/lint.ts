@@ -1,4 +1,5 @@
-import { compareVersions, readVersion } from '@moult/member-probe';
+import { readVersion } from '@moult/member-probe';
+import { compareVersions } from '@moult/member-probe/internal';
 import type { AgentSelf } from '../client/agent.js';
 import type { GuardFound, GuardSettings } from '../guard/guard.js';
 import type { Finding } from './finding.js';

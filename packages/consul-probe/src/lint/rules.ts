@@ -1,4 +1,4 @@
-import { goDurationMs } from '@moult/member-probe';
+import { goDurationMs } from '@moult/member-probe/internal';
 import type { AgentSelf } from '../client/agent.js';
 import type { Finding } from './finding.js';
 import { settingOf } from './settings.js';

@@ -1,5 +1,5 @@
-import { quoteForShell } from '@moult/member-probe';
-import { formatNames } from '@moult/rolling-upgrade';
+import { quoteForShell } from '@moult/member-probe/internal';
+import { formatNames } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type RotationContext } from '@moult/service';
 import { callerOf, consulMember, consulTransport } from '../access/consul-api.js';
 import type { GossipMember } from '../client/agent.js';

@@ -1,4 +1,4 @@
-import { newKeptAuthority } from '@moult/member-probe/certificates';
+import { newKeptAuthority } from '@moult/member-probe/internal/certificates';
 import { expect, test } from 'vitest';
 import { certificateOf } from '../access/secrets.js';
 import { chooseMeshCa, type MeshFacts } from './choose-mesh-ca.js';

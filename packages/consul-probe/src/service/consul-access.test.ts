@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import type { ApplicationLogins } from '@moult/service';
 import { consulAccess } from '../access/consul-access.js';
-import { excludesDomain } from '@moult/member-probe/certificates';
+import { excludesDomain } from '@moult/member-probe/internal/certificates';
 import { expect, test } from 'vitest';
 import { cluster, issue } from '../test-support/fake-acl-cluster.js';
 import { accessToConsul } from './consul-access.js';

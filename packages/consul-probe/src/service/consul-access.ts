@@ -1,4 +1,4 @@
-import { readAuthority } from '@moult/member-probe/certificates';
+import { readAuthority } from '@moult/member-probe/internal/certificates';
 import { type AccessContext, type AccessStep, type ApplicationAccess, poll } from '@moult/service';
 import { listTokens, parseApplication, revokeTokens } from '../access/applications.js';
 import { consulAccess } from '../access/consul-access.js';

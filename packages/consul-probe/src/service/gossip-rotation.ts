@@ -1,4 +1,4 @@
-import { formatNames } from '@moult/rolling-upgrade';
+import { formatNames } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type Rotation, type RotationContext } from '@moult/service';
 import { listApplications } from '../access/applications.js';
 import { callerOf, consulTransport } from '../access/consul-api.js';

@@ -1,4 +1,4 @@
-import { readAuthority } from '@moult/member-probe/certificates';
+import { readAuthority } from '@moult/member-probe/internal/certificates';
 import type { AccessContext, AccessGrant, AccessIssued, AccessRefused, AccessWanted } from '@moult/service';
 import type { AgentTold } from '../access/agent-configuration.js';
 import { type ConsulApplication, type IssuedTokens, issueTokens } from '../access/applications.js';

@@ -1,4 +1,4 @@
-import { snapshotInMemory } from '@moult/member-probe';
+import { snapshotInMemory } from '@moult/member-probe/internal';
 import type { KeptState, OnlineLoader, RestoreContext, RestorePreview } from '@moult/service';
 import { operatorSecretNames } from '../access/secrets.js';
 import { agentMembers } from '../client/agent.js';

@@ -1,4 +1,4 @@
-import { runOnNode } from '@moult/member-probe';
+import { runOnNode } from '@moult/member-probe/internal';
 import {
   type AccessContext,
   type LoginResetContext,

@@ -1,4 +1,4 @@
-import { excludesDomain } from '@moult/member-probe/certificates';
+import { excludesDomain } from '@moult/member-probe/internal/certificates';
 import type { AccessContext } from '@moult/service';
 import { expect, test } from 'vitest';
 import { cluster, issue } from '../test-support/fake-acl-cluster.js';

@@ -1,4 +1,4 @@
-import { excludesDomain, newKeptAuthority } from '@moult/member-probe/certificates';
+import { excludesDomain, newKeptAuthority } from '@moult/member-probe/internal/certificates';
 import {
   type AccessContext,
   type ClusterConnection,

@@ -1,5 +1,6 @@
-import { MemberSilent, runOnNode } from '@moult/member-probe';
-import { deleteOtherNodeSecrets } from '@moult/member-probe/certificates';
+import { MemberSilent } from '@moult/member-probe';
+import { runOnNode } from '@moult/member-probe/internal';
+import { deleteOtherNodeSecrets } from '@moult/member-probe/internal/certificates';
 import type { ClusterConnection, RebuildContext, Resize } from '@moult/service';
 import { callerOf, consulMember, consulTransport } from '../access/consul-api.js';
 import { agentRules, policyNames } from '../access/policies.js';

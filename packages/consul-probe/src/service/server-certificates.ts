@@ -6,7 +6,7 @@ import {
   newKeptAuthority,
   readAuthority,
   type Validity,
-} from '@moult/member-probe/certificates';
+} from '@moult/member-probe/internal/certificates';
 
 /** Validity of server certificates (ms): ten years. */
 const certificateMs = 10 * 365 * 86_400_000;

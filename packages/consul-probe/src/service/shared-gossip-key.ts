@@ -2,7 +2,7 @@ import { gossipKeyName } from './gossip-key.js';
 import { consulClient } from '../client/client.js';
 import { consulKeyring, type GossipRing } from '../client/keyring.js';
 import type { GossipMember } from '../client/agent.js';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { callerOf, consulTransport } from '../access/consul-api.js';
 import { formatConsulCommand } from './server-commands.js';
 import type { ClusterConnection, SharedSecret, SharedSecretAnswer } from '@moult/service';

@@ -1,4 +1,5 @@
-import { type CallOptions, saveSnapshot as save, type SnapshotStore } from '@moult/member-probe';
+import type { CallOptions } from '@moult/member-probe';
+import { saveSnapshot as save, type SnapshotStore } from '@moult/member-probe/internal';
 import type { ConsulClient } from '../client/client.js';
 import { inspectSnapshot, type SnapshotVerdict } from './inspect.js';
 

@@ -1,4 +1,4 @@
-import * as memberProbe from '@moult/member-probe';
+import * as memberProbe from '@moult/member-probe/internal';
 import { expect, test, vi } from 'vitest';
 import { consul } from '../service/index.js';
 

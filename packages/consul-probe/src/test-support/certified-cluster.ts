@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { type SecretStore, CommandFailed, type RotationContext, type Rotation } from '@moult/service';
 import { consulAccess } from '../access/consul-access.js';
-import { readAuthority } from '@moult/member-probe/certificates';
+import { readAuthority } from '@moult/member-probe/internal/certificates';
 import { replaceAuthority } from '../service/authority-replacement.js';
 import { certificatesFrom } from '../service/server-certificates.js';
 import { description } from './layout.js';

@@ -1,7 +1,7 @@
 import { createServer } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { newKeptAuthority } from '@moult/member-probe/certificates';
+import { newKeptAuthority } from '@moult/member-probe/internal/certificates';
 import type { AccessContext, AccessIssued, SecretStore } from '@moult/service';
 import { onTestFinished } from 'vitest';
 import { accessToConsul } from '../service/consul-access.js';

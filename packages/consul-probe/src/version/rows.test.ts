@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { floorTable, versionTable } from '@moult/member-probe';
+import { floorTable, versionTable } from '@moult/member-probe/internal';
 import { expect, test } from 'vitest';
 import { demandToken } from '../access/demand-token.js';
 import { serverSecretNames } from '../access/secrets.js';

@@ -1,4 +1,4 @@
-import type { VersionFloor, VersionRow } from '@moult/member-probe';
+import type { VersionFloor, VersionRow } from '@moult/member-probe/internal';
 
 const instructions = 'https://developer.hashicorp.com/consul/docs/upgrade/instructions';
 const specific = 'https://developer.hashicorp.com/consul/docs/upgrading/upgrade-specific';

@@ -1,5 +1,6 @@
-import { compareVersions, readVersion, rowAbout, type Version } from '@moult/member-probe';
-import type { Ruling, WayBack } from '@moult/rolling-upgrade';
+import { readVersion } from '@moult/member-probe';
+import { compareVersions, rowAbout, type Version } from '@moult/member-probe/internal';
+import type { Ruling, WayBack } from '@moult/rolling-upgrade/internal';
 import { longTermStops, stops, versionRows } from './rows.js';
 
 /**

@@ -1,4 +1,4 @@
-import { http2Transport, keepAliveTransport, overTls } from '@moult/member-probe/workload';
+import { http2Transport, keepAliveTransport, overTls } from '@moult/member-probe/internal/workload';
 import type { ClusterConnection, Workload, WorkloadConnection } from '@moult/service';
 import { consulClient } from '../client/client.js';
 import { apiPort, callerOf, consulMember } from '../access/consul-api.js';

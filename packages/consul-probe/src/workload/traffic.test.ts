@@ -1,4 +1,5 @@
-import { type ConsulClient, consulClient, type Transport } from '../index.js';
+import { type ConsulClient, consulClient } from '../index.js';
+import type { Transport } from '@moult/member-probe/internal';
 import { describe, expect, test } from 'vitest';
 import { consulQuorumProbe, consulTarget } from './traffic.js';
 

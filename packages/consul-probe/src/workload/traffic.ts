@@ -3,7 +3,7 @@ import type { Found, KvTarget, QuorumAnswer, QuorumProbe } from '@moult/service'
 import type { ConsulClient } from '../client/client.js';
 import type { KeysRead } from '../client/kv.js';
 import { ConsulRefused } from '../client/refused.js';
-import { MemberRequests, MemberClients, neverSent } from '@moult/member-probe/workload';
+import { MemberRequests, MemberClients, neverSent } from '@moult/member-probe/internal/workload';
 
 /** Connects to the current instance of a node. */
 export type ConnectConsul = (node: string) => Promise<ConsulClient>;

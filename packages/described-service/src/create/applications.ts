@@ -1,5 +1,5 @@
-import { secretOf } from '@moult/member-probe';
-import { readAuthorityEnd } from '@moult/member-probe/certificates';
+import { secretOf } from '@moult/member-probe/internal';
+import { readAuthorityEnd } from '@moult/member-probe/internal/certificates';
 import type { AccessGrant, AccessRefused, ApplicationAccess, ClientSupport } from '@moult/service';
 import type { Creation } from '../format/creation.js';
 import { toStoredName } from './secret-names.js';

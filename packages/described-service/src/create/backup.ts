@@ -1,4 +1,4 @@
-import { runOnNode } from '@moult/member-probe';
+import { runOnNode } from '@moult/member-probe/internal';
 import type { BackupSupport } from '@moult/service';
 import type { Creation } from '../format/creation.js';
 import { markers } from './node-files.js';

@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import { createExpirySupport, createServerRotation } from '@moult/member-probe/certificates';
+import { createExpirySupport, createServerRotation } from '@moult/member-probe/internal/certificates';
 import type { DataProtection, Port, Provisioning, Rebuild, ServiceDefinition } from '@moult/service';
 import type { Creation } from '../format/creation.js';
 import type { LoadedDescription } from '../format/load.js';

@@ -1,4 +1,4 @@
-import { quoteForShell } from '@moult/member-probe';
+import { quoteForShell } from '@moult/member-probe/internal';
 import { type Rebuild, type RebuildContext, redactLog } from '@moult/service';
 import type { Creation } from '../format/creation.js';
 import { markers, runScriptProgram } from './node-files.js';

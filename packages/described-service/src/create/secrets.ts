@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { generateServerCertificates } from '@moult/member-probe/certificates';
+import { generateServerCertificates } from '@moult/member-probe/internal/certificates';
 import { CommandFailed, type Provisioning, type SecretStore } from '@moult/service';
 import { z } from 'zod';
 import type { Creation } from '../format/creation.js';

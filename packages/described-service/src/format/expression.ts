@@ -1,5 +1,5 @@
 import { Environment } from '@marcbachmann/cel-js';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { isPath, scalarText, selectPath } from './path.js';
 
 /** The variables of paths and expressions, mostly the parsed answers by the names of their calls. */

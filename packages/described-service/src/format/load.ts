@@ -2,8 +2,9 @@ import { createHash } from 'node:crypto';
 import { createReadStream, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { errorMessage } from '@moult/rolling-upgrade';
-import { CommandFailed, decodeText } from '@moult/service';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
+import { CommandFailed } from '@moult/service';
+import { decodeText } from '@moult/service/internal';
 import {
   type Document,
   isMap,

@@ -1,4 +1,4 @@
-import { errorMessage } from '@moult/rolling-upgrade';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { creationProblems } from './creation-problems.js';
 import { type Call, changePoints, type Description, isPlain, proofs, sections } from './description.js';
 import { checkExpression } from './expression.js';

@@ -1,5 +1,5 @@
-import { errorMessage } from '@moult/rolling-upgrade';
-import { decodeText } from '@moult/service';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
+import { decodeText } from '@moult/service/internal';
 import { type Document, isMap, isPair, isScalar, Scalar, visit } from 'yaml';
 import type { Problem } from './references.js';
 

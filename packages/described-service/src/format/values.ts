@@ -1,4 +1,4 @@
-import { goDurationMs } from '@moult/member-probe';
+import { goDurationMs } from '@moult/member-probe/internal';
 import { z } from 'zod';
 
 /** The name of a call, a program or a role. */

@@ -1,4 +1,5 @@
-import { type Asked, MemberRefused, MemberUnreadable } from '@moult/member-probe';
+import { MemberRefused, MemberUnreadable } from '@moult/member-probe';
+import type { Asked } from '@moult/member-probe/internal';
 import type { Call } from '../format/description.js';
 
 /** An HTTP status that the service's YAML description does not accept, or a command's exit code other than 0. */

@@ -1,6 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { leaseEnded, MemberUnreadable, reasonOf } from '@moult/member-probe';
-import { type Call as Lease, done, type EffectOf, type Outcome } from '@moult/rolling-upgrade';
+import { MemberUnreadable } from '@moult/member-probe';
+import { leaseEnded, reasonOf } from '@moult/member-probe/internal';
+import { done } from '@moult/rolling-upgrade';
+import type { Call as Lease, EffectOf, Outcome } from '@moult/rolling-upgrade/internal';
 import { type Call, type Change, changePoints, type Scalar } from '../format/description.js';
 import { select } from '../format/expression.js';
 import { timeoutMsOf } from '../rules.js';

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { quoteForShell } from '@moult/member-probe';
+import { quoteForShell } from '@moult/member-probe/internal';
 import { environmentFile } from '../create/node-files.js';
 
 /** One command on a member's machine. */

@@ -1,4 +1,4 @@
-import { type Downtime, errorMessage } from '@moult/rolling-upgrade';
+import { type Downtime, errorMessage } from '@moult/rolling-upgrade/internal';
 import type { Checklist, Description, StopChecklist } from '../format/description.js';
 import { type Answers, evaluateNames, testCondition, valueAt, valuesAt } from '../format/expression.js';
 import { fill } from '../format/placeholders.js';

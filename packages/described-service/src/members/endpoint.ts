@@ -1,4 +1,4 @@
-import { secretOf } from '@moult/member-probe';
+import { secretOf } from '@moult/member-probe/internal';
 import type { ClusterConnection, MemberEndpoint } from '@moult/service';
 import type { Description } from '../format/description.js';
 

@@ -1,4 +1,4 @@
-import { describeDowntime } from '@moult/rolling-upgrade';
+import { describeDowntime } from '@moult/rolling-upgrade/internal';
 import type { MemberTrace } from './query.js';
 import type { MemberState } from './state.js';
 

@@ -1,14 +1,12 @@
 import {
   aboutToSend,
-  type Asked,
   type CallOptions,
   httpTransport,
   MemberUnreadable,
   textOf,
-  type TransportAnswer,
-  watchDownload,
   withinDeadline,
 } from '@moult/member-probe';
+import { type Asked, type TransportAnswer, watchDownload } from '@moult/member-probe/internal';
 import type { ClusterConnection, MemberEndpoint } from '@moult/service';
 import { nameSecrets } from '../create/secret-names.js';
 import type { Call, Description, Scalar } from '../format/description.js';

@@ -1,4 +1,4 @@
-import type { ImageCheck, ImageRequirement } from '@moult/rolling-upgrade';
+import type { ImageCheck, ImageRequirement } from '@moult/rolling-upgrade/internal';
 import type { Call, Description } from '../format/description.js';
 import { valuesAt } from '../format/expression.js';
 import { CallRefused } from './answer.js';

@@ -1,5 +1,5 @@
-import { memberDeadlineMs, reasonOf, type Silence, silenceOf } from '@moult/member-probe';
-import type { LookFocus } from '@moult/rolling-upgrade';
+import { memberDeadlineMs, reasonOf, type Silence, silenceOf } from '@moult/member-probe/internal';
+import type { LookFocus } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection } from '@moult/service';
 import { type Description, isPlain, type Section, sections } from '../format/description.js';
 import { valueAt } from '../format/expression.js';

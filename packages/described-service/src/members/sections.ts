@@ -1,4 +1,4 @@
-import { reasonOf } from '@moult/member-probe';
+import { reasonOf } from '@moult/member-probe/internal';
 import type { Description, Section } from '../format/description.js';
 import { type Answers, testCondition, valueAt } from '../format/expression.js';
 import { type Respondent, toAnswers } from './collect.js';

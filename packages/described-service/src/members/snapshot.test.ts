@@ -2,8 +2,8 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { readKeyLocation } from '@moult/member-probe';
-import type { Call } from '@moult/rolling-upgrade';
+import { readKeyLocation } from '@moult/member-probe/internal';
+import type { Call } from '@moult/rolling-upgrade/internal';
 import { expect, onTestFinished, test } from 'vitest';
 import { rulesOf } from '../rules.js';
 import { describedService } from '../service.js';

@@ -5,14 +5,8 @@ import { Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { promisify } from 'node:util';
 import { createGunzip } from 'node:zlib';
-import {
-  type CallOptions,
-  downloadOptions,
-  MemberRefused,
-  reasonOf,
-  snapshotFolder,
-  type StoredFile,
-} from '@moult/member-probe';
+import { type CallOptions, MemberRefused } from '@moult/member-probe';
+import { downloadOptions, reasonOf, snapshotFolder, type StoredFile } from '@moult/member-probe/internal';
 import type { DriverInput } from '@moult/service';
 import type { Description } from '../format/description.js';
 import type { DescribedMember } from './member.js';

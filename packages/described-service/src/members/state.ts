@@ -1,4 +1,4 @@
-import type { Downtime } from '@moult/rolling-upgrade';
+import type { Downtime } from '@moult/rolling-upgrade/internal';
 import { listFirstStartProblems } from '../create/first-start.js';
 import type { Description } from '../format/description.js';
 import type { Answers } from '../format/expression.js';

@@ -1,4 +1,4 @@
-import { goDurationMs } from '@moult/member-probe';
+import { goDurationMs } from '@moult/member-probe/internal';
 import type {
   Answer,
   Bakes,

@@ -1,5 +1,6 @@
 import { X509Certificate } from 'node:crypto';
-import { compareVersions, readVersion } from '@moult/member-probe';
+import { readVersion } from '@moult/member-probe';
+import { compareVersions } from '@moult/member-probe/internal';
 import { operatorSecretNames } from '../secrets/access-authority.js';
 import { etcdSecretNames } from '../secrets/new-etcd-secrets.js';
 import { newPassword } from '../secrets/passwords.js';

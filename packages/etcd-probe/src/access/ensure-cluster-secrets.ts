@@ -3,7 +3,7 @@ import {
   operatorSecretNames,
   trustAccessAuthority,
 } from '../secrets/access-authority.js';
-import { readAuthority } from '@moult/member-probe/certificates';
+import { readAuthority } from '@moult/member-probe/internal/certificates';
 import { ensureEtcdSecrets, isNewSet, type SecretStore } from '../secrets/ensure-etcd-secrets.js';
 import { etcdSecretNames, type EtcdSecretsSpec, operatorSubject } from '../secrets/new-etcd-secrets.js';
 import { newPassword } from '../secrets/passwords.js';

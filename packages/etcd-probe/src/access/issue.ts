@@ -1,9 +1,9 @@
 import type { AccessWanted } from '@moult/service';
-import { memberDeadlineMs, type Tls } from '@moult/member-probe';
+import { memberDeadlineMs, type Tls } from '@moult/member-probe/internal';
 import type { EtcdAuth } from '../client/auth.js';
 import { etcdClient } from '../client/client.js';
 import { authoritiesOfMembers, nameOfAuthority, operatorSecretNames } from '../secrets/access-authority.js';
-import { readAuthority } from '@moult/member-probe/certificates';
+import { readAuthority } from '@moult/member-probe/internal/certificates';
 import { certificatesIn, keptAuthoritiesIn } from '../secrets/pem.js';
 import { authOf, clientPort, type EtcdReach, memberOf, transportTo } from './reach.js';
 import { type Grant, withCertificate } from './grant.js';

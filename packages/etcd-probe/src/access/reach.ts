@@ -1,4 +1,4 @@
-import { type Dial, memberDeadlineMs, type Tls } from '@moult/member-probe';
+import { type Dial, memberDeadlineMs, type Tls } from '@moult/member-probe/internal';
 import type { ClusterConnection } from '@moult/service';
 import { type EtcdAuth, etcdAuth } from '../client/auth.js';
 import { etcdClient, type EtcdClient } from '../client/client.js';

@@ -4,11 +4,15 @@ import { withCertificate } from './grant.js';
 import { keepGrant } from './grants.js';
 import { MemorySecrets } from '../test-support/memory-secrets.js';
 import { authoritiesOfMembers, nameOfAuthority } from '../secrets/access-authority.js';
-import { readAuthority } from '@moult/member-probe/certificates';
+import { readAuthority } from '@moult/member-probe/internal/certificates';
 import { ensureClusterSecrets } from './ensure-cluster-secrets.js';
 import { certificatesIn, keptAuthoritiesIn } from '../secrets/pem.js';
 import { renewClusterSecrets } from './renew-cluster-secrets.js';
-import { type RenewalDirection, type RenewalStage, stageAfter } from '@moult/member-probe/certificates';
+import {
+  type RenewalDirection,
+  type RenewalStage,
+  stageAfter,
+} from '@moult/member-probe/internal/certificates';
 
 const nodes = [1, 2, 3].map((number) => ({ name: `etcd-${number}`, serviceAddress: `10.0.${number}.11` }));
 const dayMs = 86_400_000;

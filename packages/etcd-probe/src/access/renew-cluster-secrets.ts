@@ -13,7 +13,7 @@ import {
   type RenewalStage,
   type SecretSet,
   type Validity,
-} from '@moult/member-probe/certificates';
+} from '@moult/member-probe/internal/certificates';
 import { etcdSecretNames, type NamedNode, newEtcdSecrets } from '../secrets/new-etcd-secrets.js';
 import { certificatesIn } from '../secrets/pem.js';
 import { type RenewableSecrets, writeRenewalStage } from '../secrets/renew-etcd-secrets.js';

@@ -1,4 +1,4 @@
-import { memberDeadlineMs } from '@moult/member-probe';
+import { memberDeadlineMs } from '@moult/member-probe/internal';
 import { etcdAuth } from '../client/auth.js';
 import { etcdClient } from '../client/client.js';
 import { newLogin } from '../client/login.js';

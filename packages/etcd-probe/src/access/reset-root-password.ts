@@ -1,5 +1,5 @@
 import { withinDeadline } from '@moult/member-probe';
-import { readAuthority } from '@moult/member-probe/certificates';
+import { readAuthority } from '@moult/member-probe/internal/certificates';
 import { etcdClient } from '../client/client.js';
 import { stringField } from '../client/protobuf.js';
 import { EtcdRefused } from '../client/refusal.js';

@@ -1,4 +1,5 @@
-import { type Probe, runProgram as run, type ProgramContext } from '@moult/member-probe';
+import { type Probe, runProgram as run } from '@moult/member-probe';
+import type { ProgramContext } from '@moult/member-probe/internal';
 import type { EtcdClient } from '../client/client.js';
 import { look } from '../gather/gather.js';
 import type { MemberNumbers } from '../health/health.js';

@@ -1,4 +1,11 @@
-import { type Bad, bad, readPassword, readTls, tlsOptions, type ProbeArguments } from '@moult/member-probe';
+import {
+  type Bad,
+  bad,
+  readPassword,
+  readTls,
+  tlsOptions,
+  type ProbeArguments,
+} from '@moult/member-probe/internal';
 import { etcdClient, type EtcdClient } from '../client/client.js';
 import { type Login, newLogin } from '../client/login.js';
 import { httpTransport } from '../transport/http-transport.js';

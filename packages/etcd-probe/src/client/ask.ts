@@ -1,15 +1,17 @@
 import {
   aboutToSend,
-  type Asked,
   type CallOptions,
-  maxRefusalBytes,
   MemberSilent,
   parseAnswer,
   textOf,
-  type TransportAnswer,
-  watchDownload,
   withinDeadline,
 } from '@moult/member-probe';
+import {
+  type Asked,
+  maxRefusalBytes,
+  type TransportAnswer,
+  watchDownload,
+} from '@moult/member-probe/internal';
 import type { z } from 'zod';
 import type { Transport } from '../transport/transport.js';
 import type { Login } from './login.js';

@@ -1,4 +1,4 @@
-import type { ByteSink } from '@moult/member-probe';
+import type { ByteSink } from '@moult/member-probe/internal';
 import { describe, expect, it } from 'vitest';
 import { type FakeAnswer, fakeMember } from '../test-support/fake-member.js';
 

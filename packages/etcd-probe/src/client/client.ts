@@ -1,4 +1,5 @@
-import type { ByteSink, CallOptions, SnapshotReceived } from '@moult/member-probe';
+import type { CallOptions } from '@moult/member-probe';
+import type { ByteSink, SnapshotReceived } from '@moult/member-probe/internal';
 import type { Transport } from '../transport/transport.js';
 import type { Caller } from './ask.js';
 import { downgrade, type Downgrade, type DowngradeAction } from './downgrade.js';
@@ -46,7 +47,7 @@ export interface ClientOptions {
 type More = CallOptions;
 
 /**
- * A client of one etcd member. Every call finishes within its deadline. It rejects with `EtcdSilent`, `EtcdRefused` or `EtcdUnreadable`, or
+ * A client of one etcd member. Every call finishes within its deadline. It rejects with `MemberSilent`, `EtcdRefused` or `MemberUnreadable`, or
  * with the reason of the caller's abort signal.
  */
 export interface EtcdClient {

@@ -1,4 +1,4 @@
-import { reasonOf } from '@moult/member-probe';
+import { reasonOf } from '@moult/member-probe/internal';
 import { describe, expect, it } from 'vitest';
 import { fakeMember, type FakeAnswer, type FakeMember } from '../test-support/fake-member.js';
 import type { EtcdClient } from './client.js';

@@ -1,4 +1,4 @@
-import { type Asked, untilAborted } from '@moult/member-probe';
+import { type Asked, untilAborted } from '@moult/member-probe/internal';
 import { tryParseJson } from '@moult/service';
 import { z } from 'zod';
 import type { Transport } from '../transport/transport.js';

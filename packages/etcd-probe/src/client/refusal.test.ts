@@ -1,4 +1,4 @@
-import { silenceOf } from '@moult/member-probe';
+import { silenceOf } from '@moult/member-probe/internal';
 import { expect, test } from 'vitest';
 import { readRefusal } from './refusal.js';
 

@@ -1,13 +1,11 @@
+import { type CallOptions, MemberUnreadable, parseAnswer } from '@moult/member-probe';
 import {
   type Asked,
   type ByteSink,
-  type CallOptions,
   downloadOptions,
-  MemberUnreadable,
-  parseAnswer,
   receiveSnapshot as receive,
   type SnapshotReceived,
-} from '@moult/member-probe';
+} from '@moult/member-probe/internal';
 import { z } from 'zod';
 import { type Caller, withAnswer } from './ask.js';
 import { EtcdRefused } from './refusal.js';

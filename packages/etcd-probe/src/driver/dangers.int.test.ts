@@ -3,7 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { EtcdRefused } from '../client/refusal.js';
-import type { MemberSeen, ServiceDriver } from '@moult/rolling-upgrade';
+import type { ServiceDriver } from '@moult/rolling-upgrade';
+import type { MemberSeen } from '@moult/rolling-upgrade/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type Login, newLogin } from '../client/login.js';
 import { etcdSecretNames, newEtcdSecrets } from '../secrets/new-etcd-secrets.js';

@@ -1,4 +1,4 @@
-import { leaseEnded } from '@moult/member-probe';
+import { leaseEnded } from '@moult/member-probe/internal';
 import { describe, expect, it } from 'vitest';
 import type { FakeAnswer } from '../test-support/fake-member.js';
 import { fakeCluster } from '../test-support/fake-cluster.js';

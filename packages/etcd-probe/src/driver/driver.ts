@@ -1,4 +1,5 @@
-import { contextOf, driverFrom, type LeaderClaim, type Leadership } from '@moult/member-probe';
+import { contextOf, driverFrom } from '@moult/member-probe';
+import type { LeaderClaim, Leadership } from '@moult/member-probe/internal';
 import type { ServiceDriver } from '@moult/rolling-upgrade';
 import type { EtcdClient } from '../client/client.js';
 import type { ListedMember } from '../client/members.js';

@@ -1,4 +1,4 @@
-import { linkedSignal, Saves } from '@moult/member-probe';
+import { linkedSignal, Saves } from '@moult/member-probe/internal';
 import type { EtcdClient } from '../client/client.js';
 import { hashRound } from '../gather/hash-round.js';
 import type { HashSeen, MemberReport } from '../gather/seen.js';

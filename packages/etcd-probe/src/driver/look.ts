@@ -1,4 +1,5 @@
-import { answersOf, memberAnswer, type Observer, type QueryLimits } from '@moult/member-probe';
+import { answersOf, type Observer } from '@moult/member-probe';
+import { memberAnswer, type QueryLimits } from '@moult/member-probe/internal';
 import type { EtcdClient } from '../client/client.js';
 import type { KeysRead } from '../client/kv.js';
 import { memberFacts, withHash } from '../gather/gather.js';

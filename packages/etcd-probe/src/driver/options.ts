@@ -1,4 +1,4 @@
-import { type DriverContext as Context, type DriverOptions } from '@moult/member-probe';
+import type { DriverContext as Context, DriverOptions } from '@moult/member-probe/internal';
 import type { EtcdClient } from '../client/client.js';
 import type { EtcdctlAccess } from '../health/etcdctl.js';
 

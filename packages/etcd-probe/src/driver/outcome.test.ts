@@ -1,4 +1,4 @@
-import { outcomeOfError } from '@moult/member-probe';
+import { outcomeOfError } from '@moult/member-probe/internal';
 import { expect, test } from 'vitest';
 import { EtcdRefused, grpcCodes } from '../client/refusal.js';
 import { isTransient } from './outcome.js';

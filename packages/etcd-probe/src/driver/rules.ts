@@ -1,4 +1,5 @@
-import type { Ruling, ServiceRules } from '@moult/rolling-upgrade';
+import type { ServiceRules } from '@moult/rolling-upgrade';
+import type { Ruling } from '@moult/rolling-upgrade/internal';
 import { isMinorStep, versionPath, wayBack } from '../version/version-path.js';
 
 /** The cluster properties that the rules depend on. */

@@ -1,5 +1,5 @@
 import { answersOf } from '@moult/member-probe';
-import type { UnsafeSetting } from '@moult/rolling-upgrade';
+import type { UnsafeSetting } from '@moult/rolling-upgrade/internal';
 import type { ClusterSeen } from '../gather/seen.js';
 import { unequalHashes } from '../health/hashes.js';
 import { nameOf } from '../health/names.js';

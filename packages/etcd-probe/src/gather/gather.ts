@@ -1,4 +1,5 @@
-import { type CallOptions, linkedSignal, reasonOf, reportOf } from '@moult/member-probe';
+import type { CallOptions } from '@moult/member-probe';
+import { linkedSignal, reasonOf, reportOf } from '@moult/member-probe/internal';
 import type { EtcdClient } from '../client/client.js';
 import type { HealthPage, Live } from '../client/status.js';
 import { hashRound } from './hash-round.js';

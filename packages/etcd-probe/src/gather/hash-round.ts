@@ -1,4 +1,5 @@
-import { type CallOptions, reasonOf } from '@moult/member-probe';
+import type { CallOptions } from '@moult/member-probe';
+import { reasonOf } from '@moult/member-probe/internal';
 import type { EtcdClient } from '../client/client.js';
 import type { HashSeen, MemberReport } from './seen.js';
 

@@ -1,4 +1,4 @@
-import type { MemberReport as Report } from '@moult/member-probe';
+import type { MemberReport as Report } from '@moult/member-probe/internal';
 import type { HashKv } from '../client/hash-kv.js';
 import type { ListedMember } from '../client/members.js';
 import type { HealthPage, Live, MemberStatus } from '../client/status.js';

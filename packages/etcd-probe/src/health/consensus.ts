@@ -1,9 +1,5 @@
-import {
-  answersOf,
-  type Consensus as CommonConsensus,
-  consensusAmong,
-  mostFrequent,
-} from '@moult/member-probe';
+import { answersOf, consensusAmong } from '@moult/member-probe';
+import { type Consensus as CommonConsensus, mostFrequent } from '@moult/member-probe/internal';
 import type { ClusterSeen } from '../gather/seen.js';
 import { leaderName, voterNames } from './names.js';
 

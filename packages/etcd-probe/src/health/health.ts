@@ -3,7 +3,7 @@ import {
   type MemberHealth as Member,
   type MemberNumbers as CommonNumbers,
   printHealth as print,
-} from '@moult/member-probe';
+} from '@moult/member-probe/internal';
 import { type ClusterReason, describeReason, type MemberReason } from './reason.js';
 
 /** The metrics that one member reports about itself. */

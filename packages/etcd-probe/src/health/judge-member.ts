@@ -1,4 +1,5 @@
-import { judgeReport, leaderReasons, progressReasons } from '@moult/member-probe';
+import { leaderReasons, progressReasons } from '@moult/member-probe';
+import { judgeReport } from '@moult/member-probe/internal';
 import type { ClusterSeen, MemberFacts, MemberReport } from '../gather/seen.js';
 import type { Consensus } from './consensus.js';
 import type { HealthBounds, MemberHealth, MemberNumbers } from './health.js';

@@ -1,4 +1,5 @@
-import { answersOf, judgeCluster, membersAskedTwice } from '@moult/member-probe';
+import { answersOf } from '@moult/member-probe';
+import { judgeCluster, membersAskedTwice } from '@moult/member-probe/internal';
 import type { ListedMember } from '../client/members.js';
 import type { ClusterSeen } from '../gather/seen.js';
 import { consensusOf } from './consensus.js';

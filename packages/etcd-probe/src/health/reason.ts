@@ -7,8 +7,8 @@ import {
   memberWords,
   toProblems,
   type Words,
-} from '@moult/member-probe';
-import type { MemberProblem, Remedy } from '@moult/rolling-upgrade';
+} from '@moult/member-probe/internal';
+import type { MemberProblem, Remedy } from '@moult/rolling-upgrade/internal';
 import { type EtcdctlAccess, logins } from './etcdctl.js';
 
 /** Why a member does not count as healthy, with what decided it. */

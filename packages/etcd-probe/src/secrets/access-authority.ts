@@ -4,7 +4,7 @@ import {
   newKeptAuthority,
   readAuthority,
   type Validity,
-} from '@moult/member-probe/certificates';
+} from '@moult/member-probe/internal/certificates';
 import type { SecretStore } from './ensure-etcd-secrets.js';
 import { type AccessTrust, etcdSecretNames } from './new-etcd-secrets.js';
 import { certificatesIn, keptAuthoritiesIn, together, trustedIn } from './pem.js';

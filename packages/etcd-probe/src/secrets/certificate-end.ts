@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { dateText } from '@moult/rolling-upgrade';
+import { dateText } from '@moult/rolling-upgrade/internal';
 import { etcdSecretNames } from './new-etcd-secrets.js';
 
 const dayMs = 86_400_000;

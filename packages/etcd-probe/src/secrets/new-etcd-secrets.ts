@@ -6,7 +6,7 @@ import {
   type KeyStores,
   type Subject,
   type Validity,
-} from '@moult/member-probe/certificates';
+} from '@moult/member-probe/internal/certificates';
 
 /** A node's name and address, which its certificates must contain. */
 export interface NamedNode {

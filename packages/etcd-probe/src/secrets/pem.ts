@@ -1,6 +1,6 @@
-import { certificatesIn } from '@moult/member-probe/certificates';
+import { certificatesIn } from '@moult/member-probe/internal/certificates';
 
-export { certificatesIn, keptAuthoritiesIn, together } from '@moult/member-probe/certificates';
+export { certificatesIn, keptAuthoritiesIn, together } from '@moult/member-probe/internal/certificates';
 
 /**
  * Extracts the last certificate of each CA from a PEM text of CAs with their keys. If a CA's validity was extended, that is the extended

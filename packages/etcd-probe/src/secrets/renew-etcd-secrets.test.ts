@@ -7,7 +7,7 @@ import {
   type RenewalStage,
   type SecretSet,
   stageAfter,
-} from '@moult/member-probe/certificates';
+} from '@moult/member-probe/internal/certificates';
 
 const nodes = [1, 2, 3].map((number) => ({ name: `etcd-${number}`, serviceAddress: `10.0.${number}.11` }));
 const validity = { notBefore: new Date('2026-01-01T00:00:00Z'), notAfter: new Date('2036-01-01T00:00:00Z') };

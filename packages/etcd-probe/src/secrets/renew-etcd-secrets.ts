@@ -4,7 +4,7 @@ import {
   type SecretSet,
   together,
   writeStage,
-} from '@moult/member-probe/certificates';
+} from '@moult/member-probe/internal/certificates';
 import { etcdSecretNames, type NamedNode } from './new-etcd-secrets.js';
 
 export type { RenewableSecrets };

@@ -1,4 +1,4 @@
-import { memberDeadlineMs } from '@moult/member-probe';
+import { memberDeadlineMs } from '@moult/member-probe/internal';
 import type { ClusterConnection } from '@moult/service';
 import { firstReachableTransport, loginOf } from '../access/reach.js';
 import { clusterAlarms, disarmAlarm, memberList } from '../client/members.js';

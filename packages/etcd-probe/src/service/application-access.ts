@@ -3,7 +3,7 @@ import { type Grant, endOfGrant } from '../access/grant.js';
 import { etcdAccess } from '../access/etcd-access.js';
 import type { EtcdAccessRefusal } from '../access/place.js';
 import { advisePasswordChange } from '../health/etcdctl.js';
-import { dateText } from '@moult/rolling-upgrade';
+import { dateText } from '@moult/rolling-upgrade/internal';
 import type { AccessGrant, AccessContext, AccessRefused, ApplicationAccess } from '@moult/service';
 
 /** Application access to etcd: by client certificate, and limited to a prefix if authentication is enabled. */

@@ -1,4 +1,5 @@
-import { readVersion, snapshotInMemory } from '@moult/member-probe';
+import { readVersion } from '@moult/member-probe';
+import { snapshotInMemory } from '@moult/member-probe/internal';
 import type { BackupSupport, LoadInput, RestoreContext } from '@moult/service';
 import { listGrants } from '../access/grants.js';
 import { admit } from '../access/issue.js';

@@ -1,4 +1,4 @@
-import { writeAllStages } from '@moult/member-probe/certificates';
+import { writeAllStages } from '@moult/member-probe/internal/certificates';
 import type { CertificateSupport, Rotation } from '@moult/service';
 
 /** Replaces expired certificates by writing all stages of their rotation at once. `units` are those that use them. */

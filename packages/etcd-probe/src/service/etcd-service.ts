@@ -1,4 +1,5 @@
-import type { ServiceDriver, ServiceRules, ServiceSeen } from '@moult/rolling-upgrade';
+import type { ServiceDriver, ServiceRules } from '@moult/rolling-upgrade';
+import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
 import type { EtcdClient } from '../client/client.js';
 import { etcdDriver } from '../driver/driver.js';
 import { etcdRules } from '../driver/rules.js';
@@ -12,7 +13,7 @@ import {
   stageNamed,
   stageSays,
   validFrom,
-} from '@moult/member-probe/certificates';
+} from '@moult/member-probe/internal/certificates';
 import { ensureClusterSecrets } from '../access/ensure-cluster-secrets.js';
 import { ensureEtcdSecrets, type SecretsBeside, type SecretStore } from '../secrets/ensure-etcd-secrets.js';
 import { etcdInstanceTags, etcdSecretNames, type NamedNode } from '../secrets/new-etcd-secrets.js';

@@ -1,5 +1,5 @@
-import { quoteForShell } from '@moult/member-probe';
-import type { ClientPort, ClientSupport, Provisioning, Rotation, ServiceDefinition } from '@moult/service';
+import { quoteForShell } from '@moult/member-probe/internal';
+import type { ClientSupport, Provisioning, Rotation, ServiceDefinition } from '@moult/service';
 import { memberOf } from '../access/reach.js';
 import { rootLoginVariable } from '../health/etcdctl.js';
 import { etcdSecretNames } from '../secrets/new-etcd-secrets.js';
@@ -9,6 +9,7 @@ import { etcdAdoption } from './adoption.js';
 import { accessToEtcd } from './application-access.js';
 import { etcdBackup } from './backup.js';
 import { createCertificateSupport } from './certificates.js';
+import { etcdClientPorts } from './client-ports.js';
 import { etcdDiagnostics } from './diagnostics.js';
 import { etcdService } from './etcd-service.js';
 import { etcdLogins } from './logins.js';
@@ -18,9 +19,6 @@ import { etcdResize } from './resize.js';
 
 /** Deadline of a local read (ms). A healthy member responds at once. */
 const readMs = 10_000;
-
-/** The port of applications, with mutual TLS. */
-export const etcdClientPorts: readonly ClientPort[] = [{ name: 'client', port: 2379, protocol: 'tcp' }];
 
 /** Configures etcdctl for tunnels. The members' certificates are also valid for loopback, where the tunnels end. */
 const client: ClientSupport = {
@@ -137,4 +135,4 @@ export const etcd: ServiceDefinition = {
   },
 };
 
-export { etcd as service, memberOf as etcdMember };
+export { etcd as service };

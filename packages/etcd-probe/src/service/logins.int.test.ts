@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { validFrom } from '@moult/member-probe/certificates';
+import { validFrom } from '@moult/member-probe/internal/certificates';
 import type { RestoreContext } from '@moult/service';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { applicationLogins } from '../access/application-logins.js';

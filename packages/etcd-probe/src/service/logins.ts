@@ -1,4 +1,4 @@
-import { tryLogin } from '@moult/member-probe';
+import { tryLogin } from '@moult/member-probe/internal';
 import type { ClusterConnection, LoginSupport } from '@moult/service';
 import { ensureOperatorLogin } from '../access/operator-login.js';
 import { firstReachableTransport, loginOf, operatorTls, transportTo } from '../access/reach.js';

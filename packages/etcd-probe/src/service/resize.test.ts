@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:https';
 import { type AddressInfo, connect } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { validFrom } from '@moult/member-probe/certificates';
+import { validFrom } from '@moult/member-probe/internal/certificates';
 import { expect, test } from 'vitest';
 import { newEtcdSecrets } from '../secrets/new-etcd-secrets.js';
 import { etcdResize } from './resize.js';

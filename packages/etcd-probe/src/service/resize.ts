@@ -1,4 +1,4 @@
-import { createCertificateResize } from '@moult/member-probe/certificates';
+import { createCertificateResize } from '@moult/member-probe/internal/certificates';
 import type { RebuildContext, Resize } from '@moult/service';
 import { memberOf } from '../access/reach.js';
 import type { Caller } from '../client/ask.js';

@@ -1,4 +1,4 @@
-import type { StoredFile } from '@moult/member-probe';
+import type { StoredFile } from '@moult/member-probe/internal';
 import { BoltDamaged, number64, pageHeadBytes, readHead, readPage } from './bolt-page.js';
 
 /** An item of a bbolt file: a bucket, or one key of the preceding bucket. */

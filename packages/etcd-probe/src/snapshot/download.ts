@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { mkdir, open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { StoredFile } from '@moult/member-probe';
+import type { StoredFile } from '@moult/member-probe/internal';
 import type { EtcdClient } from '../client/client.js';
 import { inspectSnapshot } from './inspect.js';
 

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { StoredFile } from '@moult/member-probe';
+import type { StoredFile } from '@moult/member-probe/internal';
 import { boltEntries } from './bolt.js';
 import { BoltDamaged } from './bolt-page.js';
 import { crc32c } from './crc32c.js';

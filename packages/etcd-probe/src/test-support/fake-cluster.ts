@@ -1,4 +1,4 @@
-import type { SnapshotStore } from '@moult/member-probe';
+import type { SnapshotStore } from '@moult/member-probe/internal';
 import type { ServiceDriver } from '@moult/rolling-upgrade';
 import { etcdDriver } from '../driver/driver.js';
 import { etcdRules } from '../driver/rules.js';

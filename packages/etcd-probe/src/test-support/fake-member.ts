@@ -1,4 +1,4 @@
-import type { TransportAnswer, TransportRequest } from '@moult/member-probe';
+import type { TransportAnswer, TransportRequest } from '@moult/member-probe/internal';
 import { etcdClient, type ClientOptions, type EtcdClient } from '../client/client.js';
 import type { GrpcAnswer, GrpcRequest, Transport } from '../transport/transport.js';
 

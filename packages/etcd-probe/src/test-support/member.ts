@@ -1,4 +1,4 @@
-import type { Tls } from '@moult/member-probe';
+import type { Tls } from '@moult/member-probe/internal';
 import { MemberContainer } from '@moult/member-fixture';
 import { GenericContainer, type StartedTestContainer, Wait } from 'testcontainers';
 import { etcdClient, type ClientOptions, type EtcdClient } from '../client/client.js';

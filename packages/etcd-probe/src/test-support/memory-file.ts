@@ -1,4 +1,4 @@
-import type { StoredFile } from '@moult/member-probe';
+import type { StoredFile } from '@moult/member-probe/internal';
 
 /** A stored snapshot backed by a buffer. */
 export function memoryFile(bytes: Buffer): StoredFile {

@@ -1,4 +1,5 @@
-import { type AddressRead, readAddress as readAny } from '@moult/member-probe';
+import { readAddress as readAny } from '@moult/member-probe';
+import type { AddressRead } from '@moult/member-probe/internal';
 
 /** etcd's registered client port. */
 export const defaultPort = 2379;

@@ -1,6 +1,6 @@
 import { connect, constants } from 'node:http2';
 import type { Duplex } from 'node:stream';
-import { type Address, maxAnswerBytes, printAddress } from '@moult/member-probe';
+import { type Address, maxAnswerBytes, printAddress } from '@moult/member-probe/internal';
 import type { GrpcAnswer, GrpcRequest } from './transport.js';
 
 /** The size of a gRPC frame header: a compression flag and the message length. */

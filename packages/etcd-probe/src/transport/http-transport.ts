@@ -1,10 +1,10 @@
+import { httpTransport as httpAlone } from '@moult/member-probe';
 import {
   type Address,
-  httpTransport as httpAlone,
   type HttpTransportOptions,
   open,
   connectionOptions,
-} from '@moult/member-probe';
+} from '@moult/member-probe/internal';
 import { grpcCall } from './grpc-call.js';
 import type { Transport } from './transport.js';
 

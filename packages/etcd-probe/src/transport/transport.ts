@@ -1,4 +1,4 @@
-import type { TransportAnswer, TransportRequest as HttpRequest } from '@moult/member-probe';
+import type { TransportAnswer, TransportRequest as HttpRequest } from '@moult/member-probe/internal';
 
 /** One HTTP request to a member: JSON under `/v3/`, or one of the plain pages beside it (`/health`, `/version`). */
 export interface TransportRequest extends HttpRequest {

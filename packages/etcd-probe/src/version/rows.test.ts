@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { floorTable, versionTable } from '@moult/member-probe';
+import { floorTable, versionTable } from '@moult/member-probe/internal';
 import { expect, test } from 'vitest';
 import { knowsLogin } from '../access/demand-login.js';
 import { etcd } from '../service/index.js';

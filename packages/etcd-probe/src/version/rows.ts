@@ -1,4 +1,4 @@
-import type { VersionFloor, VersionRow } from '@moult/member-probe';
+import type { VersionFloor, VersionRow } from '@moult/member-probe/internal';
 
 const changes = (minor: string): string =>
   `https://github.com/etcd-io/etcd/blob/main/CHANGELOG/CHANGELOG-${minor}.md`;

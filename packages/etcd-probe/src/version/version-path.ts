@@ -1,5 +1,6 @@
-import { compareVersions, readVersion, rowAbout, type Version, type VersionStep } from '@moult/member-probe';
-import type { Ruling, WayBack } from '@moult/rolling-upgrade';
+import { readVersion } from '@moult/member-probe';
+import { compareVersions, rowAbout, type Version, type VersionStep } from '@moult/member-probe/internal';
+import type { Ruling, WayBack } from '@moult/rolling-upgrade/internal';
 import { damagingRows, stops, versionRows } from './rows.js';
 
 /** Whether a member may be upgraded from one version to the other in one step. A refusal may name the version to go to first. */

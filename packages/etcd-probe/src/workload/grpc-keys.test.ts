@@ -1,4 +1,5 @@
-import { EtcdRefused, EtcdSilent } from '../index.js';
+import { EtcdRefused } from '../client/refusal.js';
+import { MemberSilent } from '@moult/member-probe';
 import { expect, test } from 'vitest';
 import type { EtcdKeys } from './traffic.js';
 import { etcdKeys } from './grpc-keys.js';
@@ -50,5 +51,5 @@ test('a refusal has etcd’s code and message, and a truncated response is an er
   const error: unknown = await refused.keys.writeKey({ key: 'a', value: 'b' }).catch((one: unknown) => one);
   expect(error).toBeInstanceOf(EtcdRefused);
   expect(error).toMatchObject({ code: 7, says: 'etcdserver: permission denied' });
-  await expect(member('0a021807', {}).keys.writeKey({ key: 'a', value: 'b' })).rejects.toThrow(EtcdSilent);
+  await expect(member('0a021807', {}).keys.writeKey({ key: 'a', value: 'b' })).rejects.toThrow(MemberSilent);
 });

@@ -1,4 +1,5 @@
-import { MemberSilent, type Transport } from '@moult/member-probe';
+import { MemberSilent } from '@moult/member-probe';
+import type { Transport } from '@moult/member-probe/internal';
 import protobuf from 'protobufjs';
 import { z } from 'zod';
 import { EtcdRefused } from '../client/refusal.js';

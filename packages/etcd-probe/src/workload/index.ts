@@ -1,4 +1,4 @@
-import { http2Transport, overTls } from '@moult/member-probe/workload';
+import { http2Transport, overTls } from '@moult/member-probe/internal/workload';
 import type { ClusterConnection, Workload, WorkloadConnection } from '@moult/service';
 import { clientPort, memberOf } from '../access/reach.js';
 import { etcdClient } from '../client/client.js';

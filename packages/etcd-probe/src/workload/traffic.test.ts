@@ -1,4 +1,5 @@
-import { type EtcdClient, etcdClient } from '../index.js';
+import { type EtcdClient } from '../client/client.js';
+import { etcdClient } from '../index.js';
 import { describe, expect, test } from 'vitest';
 import { etcdQuorumProbe, etcdTarget } from './traffic.js';
 

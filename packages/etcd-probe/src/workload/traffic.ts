@@ -5,7 +5,7 @@ import type { KeysRead } from '../client/kv.js';
 import type { ListedMember } from '../client/members.js';
 import { EtcdRefused } from '../client/refusal.js';
 import type { MemberStatus } from '../client/status.js';
-import { MemberRequests, MemberClients, neverSent } from '@moult/member-probe/workload';
+import { MemberRequests, MemberClients, neverSent } from '@moult/member-probe/internal/workload';
 
 /** Connects to the current instance of a node. */
 export type ConnectEtcd<Client = EtcdClient> = (node: string) => Promise<Client>;

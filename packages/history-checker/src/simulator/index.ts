@@ -1,3 +1,2 @@
-export { simulate, type Simulated, type Simulation } from './simulate.js';
-export { plant, plantNames, type PlantName } from './plant.js';
-export { pick, randomFrom, type Random } from './random.js';
+export { simulate } from './simulate.js';
+export { plant } from './plant.js';

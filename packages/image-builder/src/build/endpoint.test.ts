@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { EC2Client } from '@aws-sdk/client-ec2';
-import { thisProcess } from '@moult/aws';
+import { thisProcess } from '@moult/aws/internal';
 import { expect, onTestFinished, test } from 'vitest';
 import { checkDefinition } from '../definition/load.js';
 import { build } from '../build.js';

@@ -6,7 +6,7 @@ import {
   packageCommand,
   poll,
   refusedMs,
-} from '@moult/aws';
+} from '@moult/aws/internal';
 import { BuildRefused } from '../build-refused.js';
 import type { BuildSettings } from './settings.js';
 

@@ -1,5 +1,5 @@
 import type { EC2Client } from '@aws-sdk/client-ec2';
-import type { Owner } from '@moult/aws';
+import type { Owner } from '@moult/aws/internal';
 import type { SourceVariant } from '../definition/source.js';
 import type { Fetcher } from '../sources/obtain.js';
 import type { Watch } from './events.js';

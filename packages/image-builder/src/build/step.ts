@@ -1,4 +1,4 @@
-import { errorMessage } from '@moult/rolling-upgrade';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import type { BuildLog } from './log.js';
 import type { Watch } from './events.js';
 

@@ -1,5 +1,5 @@
 import type { Tag } from '@aws-sdk/client-ec2';
-import { type Owner, ownerText } from '@moult/aws';
+import { type Owner, ownerText } from '@moult/aws/internal';
 
 /** Tag keys of images and temporary build resources. They contain no slash, which EC2 forbids for tags in instance metadata. */
 export const tagKeys = {

@@ -1,5 +1,5 @@
 import { CreateTagsCommand, DescribeImagesCommand, type EC2Client, type Image } from '@aws-sdk/client-ec2';
-import { tagKeys as clusterTagKeys, withAllPages } from '@moult/aws';
+import { tagKeys as clusterTagKeys, withAllPages } from '@moult/aws/internal';
 import { BuildRefused } from '../build-refused.js';
 import { tagKeys, tagRecord, tags } from '../build/tags.js';
 import { mayBecome, parseStatus, type ImageStatus } from '../build/status.js';

@@ -4,7 +4,7 @@ import {
   DescribeImagesCommand,
   type EC2Client,
 } from '@aws-sdk/client-ec2';
-import { DeadlinePassed, poll } from '@moult/aws';
+import { DeadlinePassed, poll } from '@moult/aws/internal';
 
 /** Returns the ids of an image's snapshots, or none if EC2 does not list the image. */
 export async function imageSnapshotIds(ec2: EC2Client, imageId: string): Promise<string[]> {

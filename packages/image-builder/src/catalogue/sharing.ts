@@ -7,7 +7,7 @@ import {
   ModifyImageAttributeCommand,
   ModifySnapshotAttributeCommand,
 } from '@aws-sdk/client-ec2';
-import { withAllPages } from '@moult/aws';
+import { withAllPages } from '@moult/aws/internal';
 import { tagKeys, tagRecord, tags } from '../build/tags.js';
 
 /** An image that this account owns or may launch. Undefined if EC2 does not list it. */

@@ -1,5 +1,5 @@
 import type { EC2Client } from '@aws-sdk/client-ec2';
-import { thisProcess } from '@moult/aws';
+import { thisProcess } from '@moult/aws/internal';
 import { build } from '../build.js';
 import type { BuildResult } from '../build/result.js';
 import { loadDefinition, type LoadedDefinition, type ProvidedModules } from '../definition/load.js';

@@ -5,7 +5,7 @@ import {
   environmentSettings,
   variable,
   withAllPages,
-} from '@moult/aws';
+} from '@moult/aws/internal';
 import { Option, type Command } from 'commander';
 import { BuildRefused } from '../build-refused.js';
 import { changeStatus, listImages } from '../catalogue/images.js';

@@ -1,4 +1,4 @@
-import { oncePerWish, onStopSignals } from '@moult/aws';
+import { oncePerWish, onStopSignals } from '@moult/aws/internal';
 
 /**
  * Handles stop signals until disposed. The first Ctrl-C (or SIGTERM or SIGHUP) aborts the build, which then cleans up. A second one exits

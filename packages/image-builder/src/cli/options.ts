@@ -1,6 +1,6 @@
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { ignoreFolder, variable } from '@moult/aws';
+import { ignoreFolder, variable } from '@moult/aws/internal';
 import { BuildRefused } from '../build-refused.js';
 
 /** The parsed flags of the `build` command. */

@@ -1,4 +1,4 @@
-import { certificateAdvice, commandEnvironment } from '@moult/aws';
+import { certificateAdvice, commandEnvironment } from '@moult/aws/internal';
 import { Command, CommanderError } from 'commander';
 import { BuildRefused } from '../build-refused.js';
 import { terminalLine } from '../machine/terminal-line.js';

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { uploadLimitBytes } from '@moult/aws';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { uploadLimitBytes } from '@moult/aws/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { BuildRefused } from '../build-refused.js';
 import type { ImageDefinition } from './definition.js';
 import { locate } from './folders.js';

@@ -3,7 +3,7 @@ import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
-import { variable } from '@moult/aws';
+import { variable } from '@moult/aws/internal';
 import { z } from 'zod';
 import { BuildRefused } from '../build-refused.js';
 import { readContents, type Contents } from './contents.js';

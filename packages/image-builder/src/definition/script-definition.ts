@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import type { Image } from '@aws-sdk/client-ec2';
-import { uploadLimitBytes } from '@moult/aws';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { uploadLimitBytes } from '@moult/aws/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { BuildRefused } from '../build-refused.js';
 import { checkDefinition, type LoadedDefinition } from './load.js';
 import { readLimited } from './read-limited.js';

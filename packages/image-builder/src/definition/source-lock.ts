@@ -1,7 +1,7 @@
 import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { keepUnknownKeys, type ParsedRecord, tryParseRecord } from '@moult/aws';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { keepUnknownKeys, type ParsedRecord, tryParseRecord } from '@moult/aws/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { z } from 'zod';
 import { BuildRefused } from '../build-refused.js';
 

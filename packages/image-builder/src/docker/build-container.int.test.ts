@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { type Owner, ownerText, thisProcess } from '@moult/aws';
+import { type Owner, ownerText, thisProcess } from '@moult/aws/internal';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { removeDeadContainers } from './build-container.js';
 

@@ -2,7 +2,7 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ownerText, thisProcess } from '@moult/aws';
+import { ownerText, thisProcess } from '@moult/aws/internal';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { BuildEvent } from '../build/events.js';
 import { definitionSchema } from '../definition/definition.js';

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { ownerState, ownerText, parseOwner, poll, thisProcess } from '@moult/aws';
+import { ownerState, ownerText, parseOwner, poll, thisProcess } from '@moult/aws/internal';
 import { BuildRefused } from '../build-refused.js';
 import type { Watch } from '../build/events.js';
 import { lastLine } from '../machine/last-line.js';

@@ -1,4 +1,4 @@
-import { quoted, type UploadedFile, UploadFailed } from '@moult/aws';
+import { quoted, type UploadedFile, UploadFailed } from '@moult/aws/internal';
 import { guarded } from '../machine/guard.js';
 import { describeEnd, succeeded, type Machine } from '../machine/machine.js';
 import { docker } from './docker.js';

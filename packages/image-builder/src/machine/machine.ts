@@ -1,4 +1,4 @@
-import type { CommandExit, UploadedFile } from '@moult/aws';
+import type { CommandExit, UploadedFile } from '@moult/aws/internal';
 
 /** A machine that is being provisioned or tested: one reached over SSH, or a container. */
 export interface Machine {

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { ExecOptions, SshSession, UploadedFile } from '@moult/aws';
+import type { ExecOptions, SshSession, UploadedFile } from '@moult/aws/internal';
 import { expect, onTestFinished, test } from 'vitest';
 import { sshMachine } from './ssh-machine.js';
 

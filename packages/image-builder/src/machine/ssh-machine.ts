@@ -1,5 +1,5 @@
 import { buffer } from 'node:stream/consumers';
-import { quoted, upload, type SshSession, type UploadedFile } from '@moult/aws';
+import { quoted, upload, type SshSession, type UploadedFile } from '@moult/aws/internal';
 import { pack } from 'tar-stream';
 import { guarded } from './guard.js';
 import type { Machine } from './machine.js';

@@ -1,4 +1,4 @@
-import { variable } from '@moult/aws';
+import { variable } from '@moult/aws/internal';
 import { BuildRefused } from '../build-refused.js';
 import { sha256 } from '../definition/contents.js';
 import { readPublisherKey, readSignedText } from '../definition/openpgp.js';

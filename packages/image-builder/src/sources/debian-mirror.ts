@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { variable } from '@moult/aws';
+import { variable } from '@moult/aws/internal';
 import { childEnvironment } from '../child-environment.js';
 import { Unreachable } from './unreachable.js';
 

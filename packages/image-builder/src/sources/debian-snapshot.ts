@@ -1,4 +1,4 @@
-import { variable } from '@moult/aws';
+import { variable } from '@moult/aws/internal';
 import { z } from 'zod';
 import type { SourceVariant } from '../definition/source.js';
 import { fetchUrl } from './fetch-url.js';

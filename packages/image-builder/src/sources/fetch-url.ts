@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
-import { fetchOutside } from '@moult/aws';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { fetchOutside } from '@moult/aws/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { readLimited } from '../definition/read-limited.js';
 import { Unreachable } from './unreachable.js';
 

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ownerOf, ownerText } from '@moult/aws';
+import { ownerOf, ownerText } from '@moult/aws/internal';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { definitionSchema } from '../definition/definition.js';
 import { obtainAll } from '../steps/obtain-all.js';

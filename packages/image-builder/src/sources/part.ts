@@ -1,6 +1,6 @@
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ownerState, ownerText, parseOwner, thisProcess } from '@moult/aws';
+import { ownerState, ownerText, parseOwner, thisProcess } from '@moult/aws/internal';
 
 /** The marker in the name of a partial download, followed by the owning process. A finished download is named by its checksum only. */
 const mark = '.part-of-';

@@ -1,5 +1,5 @@
 import { CreateSecurityGroupCommand, ImportKeyPairCommand } from '@aws-sdk/client-ec2';
-import { poll } from '@moult/aws';
+import { poll } from '@moult/aws/internal';
 import type { BuildRun } from '../build/run.js';
 import { markTags } from '../build/tags.js';
 import { removeLeftover, type LeftoverKind } from './leftovers.js';

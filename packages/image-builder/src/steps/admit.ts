@@ -1,7 +1,7 @@
 import { createSocket } from 'node:dgram';
 import { AuthorizeSecurityGroupIngressCommand, type Subnet } from '@aws-sdk/client-ec2';
-import { egressAddress, refuseJump } from '@moult/aws';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { egressAddress, refuseJump } from '@moult/aws/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { BuildRefused } from '../build-refused.js';
 import type { BuildSettings } from '../build/settings.js';
 import { tags } from '../build/tags.js';

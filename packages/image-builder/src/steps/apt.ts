@@ -1,4 +1,4 @@
-import { type UploadedFile, variable } from '@moult/aws';
+import { type UploadedFile, variable } from '@moult/aws/internal';
 import { BuildRefused } from '../build-refused.js';
 import { lastLine } from '../machine/last-line.js';
 import { describeEnd, succeeded, type Machine } from '../machine/machine.js';

@@ -1,6 +1,6 @@
 import { rootCertificates } from 'node:tls';
-import { certificatesIn, type UploadedFile } from '@moult/aws';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { certificatesIn, type UploadedFile } from '@moult/aws/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { BuildRefused } from '../build-refused.js';
 import { describeEnd, succeeded, type Machine } from '../machine/machine.js';
 import { rootOnly, type Provisioning } from './provision.js';

@@ -1,4 +1,4 @@
-import type { HostKey } from '@moult/aws';
+import type { HostKey } from '@moult/aws/internal';
 import type { BuildRun } from '../build/run.js';
 import { step } from '../build/step.js';
 import type { ImageTest } from '../definition/definition.js';

@@ -4,7 +4,7 @@ import {
   StopInstancesCommand,
   type Tag,
 } from '@aws-sdk/client-ec2';
-import { isFatalAwsError, poll } from '@moult/aws';
+import { isFatalAwsError, poll } from '@moult/aws/internal';
 import { BuildRefused } from '../build-refused.js';
 import type { BuildRun } from '../build/run.js';
 import { stamp } from '../build/stamp.js';

@@ -1,6 +1,6 @@
 import { DescribeSubnetsCommand, type EC2Client, type Subnet } from '@aws-sdk/client-ec2';
-import { findInstanceType, unfit, zonesWith, withAllPages } from '@moult/aws';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { findInstanceType, unfit, zonesWith, withAllPages } from '@moult/aws/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { BuildRefused } from '../build-refused.js';
 import type { BuildRun } from '../build/run.js';
 

@@ -1,5 +1,5 @@
 import { DescribeImagesCommand, type EC2Client, type Image } from '@aws-sdk/client-ec2';
-import { withAllPages } from '@moult/aws';
+import { withAllPages } from '@moult/aws/internal';
 import { BuildRefused } from '../build-refused.js';
 import type { BaseImage } from '../build/run.js';
 import type { BuildSettings } from '../build/settings.js';

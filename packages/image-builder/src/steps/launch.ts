@@ -1,5 +1,6 @@
 import { DescribeInstancesCommand, type Instance } from '@aws-sdk/client-ec2';
-import { dial, isFatalAwsError, poll, readHostKeys, type HostKey, type SshSession } from '@moult/aws';
+import { dial, readHostKeys } from '@moult/aws';
+import { isFatalAwsError, poll, type HostKey, type SshSession } from '@moult/aws/internal';
 import { BuildRefused } from '../build-refused.js';
 import type { BuildRun } from '../build/run.js';
 import { step } from '../build/step.js';

@@ -12,7 +12,7 @@ import {
   DescribeVolumesCommand,
   type EC2Client,
 } from '@aws-sdk/client-ec2';
-import { withAllPages } from '@moult/aws';
+import { withAllPages } from '@moult/aws/internal';
 import { tagKeys, tagRecord } from '../build/tags.js';
 import { terminate } from './terminate.js';
 

@@ -1,4 +1,4 @@
-import { newLoginKey, type LoginKey } from '@moult/aws';
+import { newLoginKey, type LoginKey } from '@moult/aws/internal';
 
 /** How often to generate an SSH key pair before giving up. One in 256 is invalid, so eight in a row have a probability of 1 in 2^64. */
 const tries = 8;

@@ -1,4 +1,4 @@
-import { type SshTarget, userSshRoute, variable } from '@moult/aws';
+import { type SshTarget, userSshRoute, variable } from '@moult/aws/internal';
 import type { BuildSettings } from '../build/settings.js';
 import { childEnvironment } from '../child-environment.js';
 

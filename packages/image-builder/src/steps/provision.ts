@@ -1,4 +1,4 @@
-import { quoted, type UploadedFile } from '@moult/aws';
+import { quoted, type UploadedFile } from '@moult/aws/internal';
 import { BuildRefused } from '../build-refused.js';
 import type { Watch } from '../build/events.js';
 import type { BuildLog } from '../build/log.js';

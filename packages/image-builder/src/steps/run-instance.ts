@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { type _InstanceType, RunInstancesCommand, type RunInstancesCommandOutput } from '@aws-sdk/client-ec2';
-import { failureOf, poll } from '@moult/aws';
+import { failureOf, poll } from '@moult/aws/internal';
 import { BuildRefused } from '../build-refused.js';
 import type { BuildRun } from '../build/run.js';
 import { markTags, tags } from '../build/tags.js';

@@ -1,4 +1,4 @@
-import { quoted } from '@moult/aws';
+import { quoted } from '@moult/aws/internal';
 
 /**
  * Returns shell code that runs the script at `path` according to its shebang line, as the kernel would: one interpreter and at most one

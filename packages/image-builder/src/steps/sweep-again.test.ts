@@ -1,4 +1,4 @@
-import { thisProcess } from '@moult/aws';
+import { thisProcess } from '@moult/aws/internal';
 import { expect, test } from 'vitest';
 import type { BuildEvent } from '../build/events.js';
 import { ec2Error, fakeEc2 } from '../testing/fake-ec2.js';

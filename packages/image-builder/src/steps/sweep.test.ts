@@ -1,4 +1,4 @@
-import { type Owner, ownerState, ownerText, parseOwner, thisProcess } from '@moult/aws';
+import { type Owner, ownerState, ownerText, parseOwner, thisProcess } from '@moult/aws/internal';
 import { expect, test } from 'vitest';
 import { tagKeys } from '../build/tags.js';
 import { fakeEc2 } from '../testing/fake-ec2.js';

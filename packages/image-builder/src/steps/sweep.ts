@@ -1,6 +1,13 @@
 import type { EC2Client } from '@aws-sdk/client-ec2';
-import { isFatalAwsError, type PollResult, type Owner, ownerState, parseOwner, poll } from '@moult/aws';
-import { errorMessage } from '@moult/rolling-upgrade';
+import {
+  isFatalAwsError,
+  type PollResult,
+  type Owner,
+  ownerState,
+  parseOwner,
+  poll,
+} from '@moult/aws/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { BuildRefused } from '../build-refused.js';
 import type { Watch } from '../build/events.js';
 import { tagKeys } from '../build/tags.js';

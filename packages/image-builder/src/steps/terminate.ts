@@ -1,5 +1,5 @@
 import { DescribeInstancesCommand, TerminateInstancesCommand, type EC2Client } from '@aws-sdk/client-ec2';
-import { poll } from '@moult/aws';
+import { poll } from '@moult/aws/internal';
 import { settleMs } from './settled.js';
 
 /** How long to wait for an instance's termination (ms). It can take minutes, and the build's security group cannot be deleted before. */

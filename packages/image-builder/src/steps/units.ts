@@ -1,4 +1,4 @@
-import { quoted } from '@moult/aws';
+import { quoted } from '@moult/aws/internal';
 import { step } from '../build/step.js';
 import type { ImageDefinition } from '../definition/definition.js';
 import { testReason } from '../machine/last-line.js';

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { UploadFailed, type UploadedFile } from '@moult/aws';
+import { UploadFailed, type UploadedFile } from '@moult/aws/internal';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { BuildLog } from '../build/log.js';
 import { definitionSchema } from '../definition/definition.js';

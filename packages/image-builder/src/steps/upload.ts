@@ -1,4 +1,4 @@
-import { quoted, UploadFailed, type UploadedFile } from '@moult/aws';
+import { quoted, UploadFailed, type UploadedFile } from '@moult/aws/internal';
 import { BuildRefused } from '../build-refused.js';
 import { lastLine } from '../machine/last-line.js';
 import { describeEnd, succeeded, type Machine } from '../machine/machine.js';

@@ -1,4 +1,3 @@
-// The steps of a build, for tests that run them on a machine of their own.
 export { BuildLog } from '../build/log.js';
 export { readPublisherKey } from '../definition/openpgp.js';
 export { containerMachine } from '../docker/container-machine.js';

@@ -1,4 +1,3 @@
-// The steps that build a base image, for tests that run them against a Debian mirror of their own.
 export { baseImage } from '../machines/base-image.js';
 export { bootstrap } from '../machines/bootstrap.js';
 export { openEngine } from '../machines/engine.js';

@@ -1,4 +1,3 @@
-// The parts of the Docker host that need no Docker, for tests with a machine host of their own.
 export { imdsOnBridge } from '../imds/imds-service.js';
 export { createCertificates } from '../machines/endpoint-certificate.js';
 export { endpointProxy } from '../machines/endpoint-proxy.js';

@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
-import { decodeText } from '@moult/service';
+import { decodeText } from '@moult/service/internal';
 import { goDurationMs } from '../ask/duration.js';
 import { printAddress, readAddress } from '../transport/address.js';
 import type { Bad, ProbeArguments } from './probe.js';

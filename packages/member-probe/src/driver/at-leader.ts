@@ -1,4 +1,4 @@
-import type { Call, Outcome } from '@moult/rolling-upgrade';
+import type { Call, Outcome } from '@moult/rolling-upgrade/internal';
 import { linkedSignal } from '../ask/linked-signal.js';
 import type { CallOptions } from '../ask/within-deadline.js';
 import type { DriverContext } from './options.js';

@@ -1,4 +1,5 @@
-import { type Call, done, type ImageCheck, type Outcome, type ServiceDriver } from '@moult/rolling-upgrade';
+import { done, type ServiceDriver } from '@moult/rolling-upgrade';
+import type { Call, ImageCheck, Outcome } from '@moult/rolling-upgrade/internal';
 import type { Answered } from '../health/judge-report.js';
 import { atLeader, type Limits } from './at-leader.js';
 import { findLeader, type LeaderFound } from './find-leader.js';

@@ -1,4 +1,5 @@
-import type { MemberAnswer, MemberProblem, MemberSilence, ServiceSeen } from '@moult/rolling-upgrade';
+import type { MemberAnswer } from '@moult/rolling-upgrade';
+import type { MemberProblem, MemberSilence, ServiceSeen } from '@moult/rolling-upgrade/internal';
 import { silenceOf } from '../ask/errors.js';
 import { linkedSignal } from '../ask/linked-signal.js';
 import { untilAborted } from '../ask/until-aborted.js';

@@ -1,4 +1,5 @@
-import type { ImageCheck, MemberAnswer, MemberSilence, Outcome, ServiceSeen } from '@moult/rolling-upgrade';
+import type { MemberAnswer } from '@moult/rolling-upgrade';
+import type { ImageCheck, MemberSilence, Outcome, ServiceSeen } from '@moult/rolling-upgrade/internal';
 import type { MemberRefused, Silence } from '../ask/errors.js';
 import type { CallOptions } from '../ask/within-deadline.js';
 import type { Answered } from '../health/judge-report.js';

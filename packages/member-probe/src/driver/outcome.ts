@@ -1,4 +1,4 @@
-import type { Outcome } from '@moult/rolling-upgrade';
+import type { Outcome } from '@moult/rolling-upgrade/internal';
 import { MemberRefused, MemberUnreadable, reasonOf } from '../ask/errors.js';
 
 /** Thrown instead of sending a request after the run's lease has expired, because another runner may have taken over. */

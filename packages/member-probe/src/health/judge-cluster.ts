@@ -1,4 +1,4 @@
-import { quorumOf } from '@moult/rolling-upgrade';
+import { quorumOf } from '@moult/rolling-upgrade/internal';
 import type { ClusterHealth, MemberHealth, MemberNumbers } from './health.js';
 import { type ClusterReason, quorumReasons } from './reason.js';
 

@@ -1,4 +1,4 @@
-import type { MemberProblem, ProblemKind } from '@moult/rolling-upgrade';
+import type { MemberProblem, ProblemKind } from '@moult/rolling-upgrade/internal';
 
 const commonKinds: Readonly<Record<string, ProblemKind>> = {
   behind: 'catching-up',

@@ -1,4 +1,4 @@
-import { quorumOf } from '@moult/rolling-upgrade';
+import { quorumOf } from '@moult/rolling-upgrade/internal';
 import type { Heard, Silence } from '../ask/errors.js';
 
 /** Why a member of any quorum service does not count as healthy, with the numbers that decided it. */

@@ -1,4 +1,4 @@
-import { clientCache, memberRoute, passwordLogin } from '@moult/member-probe';
+import { clientCache, memberRoute, passwordLogin } from '@moult/member-probe/internal';
 import type { ClusterConnection } from '@moult/service';
 import { type MemberOptions, MongoMember } from './member.js';
 

@@ -1,12 +1,5 @@
-import {
-  aboutToSend,
-  type Asked,
-  type CallOptions,
-  type ConnectionOptions,
-  MemberSession,
-  MemberUnreadable,
-  withinDeadline,
-} from '@moult/member-probe';
+import { aboutToSend, type CallOptions, MemberUnreadable, withinDeadline } from '@moult/member-probe';
+import { type Asked, type ConnectionOptions, MemberSession } from '@moult/member-probe/internal';
 import type { Document, MongoClient } from 'mongodb';
 import { z } from 'zod';
 import { MongoRefused } from './refusal.js';

@@ -1,4 +1,5 @@
-import { type Asked, type Heard, MemberRefused } from '@moult/member-probe';
+import { MemberRefused } from '@moult/member-probe';
+import type { Asked, Heard } from '@moult/member-probe/internal';
 
 /** The error codes that Moult acts on: https://www.mongodb.com/docs/manual/reference/error-codes/ */
 export const codes = {

@@ -1,13 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import {
-  type CallOptions,
-  contextOf,
-  driverFrom,
-  type DriverOptions,
-  type LeaderFound,
-  type Limits,
-  type NotDone,
-} from '@moult/member-probe';
+import { type CallOptions, contextOf, driverFrom } from '@moult/member-probe';
+import type { DriverOptions, LeaderFound, Limits, NotDone } from '@moult/member-probe/internal';
 import type { ServiceDriver } from '@moult/rolling-upgrade';
 import { writeSentinel } from '../client/keys.js';
 import { acknowledged, type MongoMember } from '../client/member.js';

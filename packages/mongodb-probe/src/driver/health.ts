@@ -1,12 +1,13 @@
 import { isIP } from 'node:net';
-import { type Consensus, consensusAmong } from '@moult/member-probe';
+import { consensusAmong } from '@moult/member-probe';
+import type { Consensus } from '@moult/member-probe/internal';
 import {
   defaultSettings,
   type MemberProblem,
   type ProblemKind,
   type ServiceSeen,
   type UnsafeSetting,
-} from '@moult/rolling-upgrade';
+} from '@moult/rolling-upgrade/internal';
 import { type ConfiguredMember, positionMs, type ReplicaSetView, votersOf } from '../client/replica-set.js';
 import type { Oplog, ServerView } from '../client/server.js';
 import { byAge, compatibilityFact } from './rules.js';

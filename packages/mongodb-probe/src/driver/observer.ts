@@ -6,7 +6,8 @@ import {
   type Observer,
   sentinelState,
 } from '@moult/member-probe';
-import type { MemberAnswer, MemberProblem, Remedy } from '@moult/rolling-upgrade';
+import type { MemberAnswer } from '@moult/rolling-upgrade';
+import type { MemberProblem, Remedy } from '@moult/rolling-upgrade/internal';
 import { uriVariable } from '../client/connect.js';
 import { readSentinels, type Sentinel } from '../client/keys.js';
 import type { MongoMember } from '../client/member.js';

@@ -1,5 +1,6 @@
 import { readVersion } from '@moult/member-probe';
-import type { Ruling, ServiceRules, ServiceSeen } from '@moult/rolling-upgrade';
+import type { ServiceRules } from '@moult/rolling-upgrade';
+import type { Ruling, ServiceSeen } from '@moult/rolling-upgrade/internal';
 
 /** The election timeout of the replica sets that Moult creates (ms). MongoDB's default is twice as long. */
 export const electionTimeoutMs = 5_000;

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import { secretOf } from '@moult/member-probe';
-import { readAuthorityEnd } from '@moult/member-probe/certificates';
+import { secretOf } from '@moult/member-probe/internal';
+import { readAuthorityEnd } from '@moult/member-probe/internal/certificates';
 import type {
   AccessGrant,
   AccessRefused,

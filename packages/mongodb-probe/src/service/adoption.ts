@@ -1,4 +1,4 @@
-import { reasonOf } from '@moult/member-probe';
+import { reasonOf } from '@moult/member-probe/internal';
 import type { AdoptionSupport } from '@moult/service';
 import { z } from 'zod';
 import { memberOf, port, uriVariable } from '../client/connect.js';

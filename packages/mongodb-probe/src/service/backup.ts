@@ -1,4 +1,4 @@
-import { secretOf } from '@moult/member-probe';
+import { secretOf } from '@moult/member-probe/internal';
 import type { BackupSupport, RestoreContext } from '@moult/service';
 import { memberOf, secretNames, users } from '../client/connect.js';
 import { acknowledged, type MongoMember } from '../client/member.js';

@@ -1,4 +1,5 @@
-import { atLeader, contextOf, findLeader, outcomeOfError, reasonOf } from '@moult/member-probe';
+import { contextOf } from '@moult/member-probe';
+import { atLeader, findLeader, outcomeOfError, reasonOf } from '@moult/member-probe/internal';
 import { done } from '@moult/rolling-upgrade';
 import type { Finalization } from '@moult/service';
 import { memberOf } from '../client/connect.js';

@@ -1,4 +1,4 @@
-import { secretOf } from '@moult/member-probe';
+import { secretOf } from '@moult/member-probe/internal';
 import type { ClusterConnection, ClusterLayout } from '@moult/service';
 import type { Document } from 'mongodb';
 import { memberOf, port, secretNames, type User } from '../client/connect.js';

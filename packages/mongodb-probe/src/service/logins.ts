@@ -1,4 +1,4 @@
-import { memberRoute, passwordLogin, secretOf, tryLogin } from '@moult/member-probe';
+import { memberRoute, passwordLogin, secretOf, tryLogin } from '@moult/member-probe/internal';
 import type { ClusterConnection, LoginSupport, LoginUse } from '@moult/service';
 import { port, secretNames, type User, users } from '../client/connect.js';
 import { MongoMember } from '../client/member.js';

@@ -1,4 +1,4 @@
-import { defaultSettings } from '@moult/rolling-upgrade';
+import { defaultSettings } from '@moult/rolling-upgrade/internal';
 import type { RestoreContext } from '@moult/service';
 import { expect, test, vi } from 'vitest';
 import { memorySecrets } from '../test-support/memory-secrets.js';

@@ -1,5 +1,5 @@
-import { createCertificateResize } from '@moult/member-probe/certificates';
-import { defaultSettings } from '@moult/rolling-upgrade';
+import { createCertificateResize } from '@moult/member-probe/internal/certificates';
+import { defaultSettings } from '@moult/rolling-upgrade/internal';
 import type { RebuildContext, Resize } from '@moult/service';
 import { memberOf } from '../client/connect.js';
 import { primaryOf } from '../client/primary.js';

@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { certificatesIn, findIssuer } from '@moult/member-probe/certificates';
+import { certificatesIn, findIssuer } from '@moult/member-probe/internal/certificates';
 import type { RotationContext } from '@moult/service';
 import { expect, test } from 'vitest';
 import { memorySecrets } from '../test-support/memory-secrets.js';

@@ -1,5 +1,5 @@
-import { tlsRoute } from '@moult/member-probe';
-import { createExpirySupport, createServerRotation } from '@moult/member-probe/certificates';
+import { tlsRoute } from '@moult/member-probe/internal';
+import { createExpirySupport, createServerRotation } from '@moult/member-probe/internal/certificates';
 import type { AccessContext, CertificateSupport, PasswordRotation, Rotation } from '@moult/service';
 import { port, secretNames, type User, users } from '../client/connect.js';
 import { acknowledged, majority, MongoMember } from '../client/member.js';

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { reasonOf, tlsRoute } from '@moult/member-probe';
-import { untilAborted } from '@moult/member-probe/workload';
+import { reasonOf, tlsRoute } from '@moult/member-probe/internal';
+import { untilAborted } from '@moult/member-probe/internal/workload';
 import type { Answer, Found, KvTarget, QuorumProbe, Workload, WorkloadConnection } from '@moult/service';
 import type { Document } from 'mongodb';
 import { z } from 'zod';

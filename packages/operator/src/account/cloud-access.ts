@@ -4,7 +4,7 @@ import {
   credentialsNotice,
   variable,
   variablesFor,
-} from '@moult/aws';
+} from '@moult/aws/internal';
 
 /** The cloud that a command works on: AWS, or an AWS-compatible endpoint. */
 export interface CloudAccess {

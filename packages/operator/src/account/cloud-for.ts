@@ -1,4 +1,4 @@
-import { packageCommand, variable } from '@moult/aws';
+import { packageCommand, variable } from '@moult/aws/internal';
 import type { Config } from '../config/config.js';
 import { CommandFailed } from '@moult/service';
 import { accessFrom, accessTo, type CloudAccess, type LocalEndpoint } from './cloud-access.js';
@@ -36,6 +36,6 @@ export async function cloudFor(
  * command's startup time.
  */
 async function runningHere(): Promise<readonly LocalEndpoint[]> {
-  const { runningClouds } = await import('@moult/local-cloud');
+  const { runningClouds } = await import('@moult/local-cloud/internal');
   return runningClouds();
 }

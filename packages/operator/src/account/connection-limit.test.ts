@@ -1,4 +1,4 @@
-import { defaultSettings, type Plan } from '@moult/rolling-upgrade';
+import { defaultSettings, type Plan } from '@moult/rolling-upgrade/internal';
 import { ringRules, Scenario, type Setup } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
 import { SimulatedOperator } from '../testing/simulated-operator.js';

@@ -1,5 +1,5 @@
-import { endpointConnections, readVia } from '@moult/aws';
-import type { Move, Plan } from '@moult/rolling-upgrade';
+import { endpointConnections, readVia } from '@moult/aws/internal';
+import type { Move, Plan } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 
 const otherRoutes = 'via to a bastion, or connect through a VPN';

@@ -1,4 +1,5 @@
-import { closeClients, newClients } from '@moult/aws';
+import { newClients } from '@moult/aws';
+import { closeClients } from '@moult/aws/internal';
 import type { CloudAccess } from './cloud-access.js';
 
 /** The input and output for the expiry prompt. */

@@ -1,5 +1,5 @@
-import { certificateAdvice } from '@moult/aws';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { certificateAdvice } from '@moult/aws/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import type { CloudAccess } from './cloud-access.js';
 

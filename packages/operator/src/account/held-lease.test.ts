@@ -1,4 +1,4 @@
-import type { Held, Lease, LeaseAnswer } from '@moult/rolling-upgrade';
+import type { Held, Lease, LeaseAnswer } from '@moult/rolling-upgrade/internal';
 import { beforeEach, expect, test, vi } from 'vitest';
 import { type HeldLease, withLease } from './held-lease.js';
 

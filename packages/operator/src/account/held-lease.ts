@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { clockText, dateTimeText, type Held, type Lease } from '@moult/rolling-upgrade';
+import { clockText, dateTimeText, type Held, type Lease } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { heldSince, waitForStaleLease } from './stale-lease.js';
 

@@ -1,4 +1,4 @@
-import type { InstanceFacts } from '@moult/aws';
+import type { InstanceFacts } from '@moult/aws/internal';
 
 /** Selects the address at which SSH reaches an instance. */
 export function hostOf(reachedAt: 'private' | 'public'): (instance: InstanceFacts) => string | undefined {

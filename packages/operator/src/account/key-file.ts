@@ -1,4 +1,4 @@
-import { parseHostKey, publicKeysOf, SshFailed } from '@moult/aws';
+import { parseHostKey, publicKeysOf, SshFailed } from '@moult/aws/internal';
 import { readTextFile } from '../program/read-text-file.js';
 
 /** Size limit of a key file (MiB). A key has a few kilobytes. */

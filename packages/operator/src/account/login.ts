@@ -1,6 +1,13 @@
 import { homedir } from 'node:os';
-import { type Clients, findKeyPair, publicKeysOf, type SshAuth, SshFailed, variable } from '@moult/aws';
-import { errorMessage } from '@moult/rolling-upgrade';
+import {
+  type Clients,
+  findKeyPair,
+  publicKeysOf,
+  type SshAuth,
+  SshFailed,
+  variable,
+} from '@moult/aws/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { shellWord } from '../render/shell-word.js';
 import { CommandFailed } from '@moult/service';
 import type { Config } from '../config/config.js';

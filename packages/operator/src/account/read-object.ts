@@ -1,5 +1,5 @@
 import { GetObjectCommand, type S3Client } from '@aws-sdk/client-s3';
-import { objectText } from '@moult/aws';
+import { objectText } from '@moult/aws/internal';
 
 /** The text of an S3 object, or null if it does not exist. */
 export async function readObject(s3: S3Client, Bucket: string, Key: string): Promise<string | null> {

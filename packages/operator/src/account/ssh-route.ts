@@ -1,4 +1,4 @@
-import { type SshLogin, readVia, type SshAuth, userSshRoute, viaTarget } from '@moult/aws';
+import { type SshLogin, readVia, type SshAuth, userSshRoute, viaTarget } from '@moult/aws/internal';
 import type { Config } from '../config/config.js';
 import { childEnvironment } from '../program/child-environment.js';
 import { type CloudAccess, commandVariables } from './cloud-access.js';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { processHost, processLives } from '@moult/aws';
+import { processHost, processLives } from '@moult/aws/internal';
 
 let lastStartMs = 0;
 

@@ -1,4 +1,10 @@
-import { checkBucketOwner, type Clients, ensureBucket, expectBucketOwner, packageCommand } from '@moult/aws';
+import {
+  checkBucketOwner,
+  type Clients,
+  ensureBucket,
+  expectBucketOwner,
+  packageCommand,
+} from '@moult/aws/internal';
 import { shellWord } from '../render/shell-word.js';
 import { CommandFailed } from '@moult/service';
 import type { Config } from '../config/config.js';

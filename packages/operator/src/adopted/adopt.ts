@@ -1,4 +1,5 @@
-import { describeRefusal, toleranceOf } from '@moult/rolling-upgrade';
+import { describeRefusal } from '@moult/rolling-upgrade';
+import { toleranceOf } from '@moult/rolling-upgrade/internal';
 import type { Account } from './cluster/account.js';
 import {
   type AdoptedCluster,

@@ -1,4 +1,4 @@
-import { variable } from '@moult/aws';
+import { variable } from '@moult/aws/internal';
 import { configFlags } from '../config/flags.js';
 import { sources } from '../config/sources.js';
 import { shellWord } from '../render/shell-word.js';

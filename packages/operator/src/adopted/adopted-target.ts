@@ -1,6 +1,7 @@
 import { join } from 'node:path';
-import { credentialsExpiry } from '@moult/aws';
-import { knownRoots, type NodeSpec, type Observation, releaseSchema } from '@moult/rolling-upgrade';
+import { credentialsExpiry } from '@moult/aws/internal';
+import { knownRoots, releaseSchema } from '@moult/rolling-upgrade';
+import type { NodeSpec, Observation } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { requireEnoughConnections } from '../account/connection-limit.js';
 import { isProduction } from '../config/production.js';

@@ -1,6 +1,6 @@
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import { newKeptAuthority, readAuthority } from '@moult/etcd-probe';
+import { newKeptAuthority, readAuthority } from '@moult/etcd-probe/internal';
 import { afterEach, expect, test } from 'vitest';
 import { adoptable } from '../testing/adopted-account.js';
 import { readShownCertificates, expiryLines, certificateExpiry } from './certificate-ends.js';

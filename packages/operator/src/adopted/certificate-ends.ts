@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import type { Duplex } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
-import { dateText } from '@moult/rolling-upgrade';
+import { dateText } from '@moult/rolling-upgrade/internal';
 import type { AdoptionSupport, CertificatePort, ClientTls, ClusterConnection } from '@moult/service';
 import type { MemberReach } from './cluster/member-reach.js';
 import type { MemberNode } from './cluster/record.js';

@@ -1,6 +1,7 @@
 import { DescribeSnapshotsCommand } from '@aws-sdk/client-ec2';
-import { makeTrialMachine, packNodeFiles, S3Pins, tryImage } from '@moult/aws';
-import { errorMessage, type Image } from '@moult/rolling-upgrade';
+import { S3Pins } from '@moult/aws';
+import { makeTrialMachine, packNodeFiles, tryImage } from '@moult/aws/internal';
+import { errorMessage, type Image } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { reportOutcome } from '../program/outcome.js';
 import type { Account } from './cluster/account.js';

@@ -1,5 +1,5 @@
-import { dryRunReplacement } from '@moult/aws';
-import type { Plan } from '@moult/rolling-upgrade';
+import { dryRunReplacement } from '@moult/aws/internal';
+import type { Plan } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { cautionLine } from '../render/plan-lines.js';
 import type { Account } from './cluster/account.js';

@@ -1,4 +1,4 @@
-import { nothingYet, type Plan, type Progress } from '@moult/rolling-upgrade';
+import { nothingYet, type Plan, type Progress } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
 import { refuseWithoutOldRoot, previousTarget } from './choose-image.js';
 

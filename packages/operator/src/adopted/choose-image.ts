@@ -1,5 +1,5 @@
-import { bootModeProblems, imageNamed, instancesFit, unfitFor } from '@moult/aws';
-import type { Image, NodeTarget, Plan, Progress } from '@moult/rolling-upgrade';
+import { bootModeProblems, imageNamed, instancesFit, unfitFor } from '@moult/aws/internal';
+import type { Image, NodeTarget, Plan, Progress } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { cautionLine } from '../render/plan-lines.js';
 import type { Account } from './cluster/account.js';

@@ -1,6 +1,6 @@
 import { rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { removeObjects } from '@moult/aws';
+import { removeObjects } from '@moult/aws/internal';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { currentRun } from '../operations/current-run.js';
 import {

@@ -1,13 +1,13 @@
 import { join } from 'node:path';
+import { diagnose } from '@moult/rolling-upgrade';
 import {
   describeProblems,
-  diagnose,
   listProblems,
   type MemberSeen,
   type Observation,
   type Progress,
   warningsOf,
-} from '@moult/rolling-upgrade';
+} from '@moult/rolling-upgrade/internal';
 import { formatAgents, summariseAgents } from '../render/agent-lines.js';
 import { formatDataRepairs, summariseDataRepairs } from '../render/data-repair-lines.js';
 import { leadershipLine, leadershipOf } from '../render/leadership.js';

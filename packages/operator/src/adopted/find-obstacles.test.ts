@@ -1,4 +1,4 @@
-import type { Guests } from '@moult/rolling-upgrade';
+import type { Guests } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
 import { refusingChangedUserData } from './find-obstacles.js';
 import type { AdoptedCluster } from './cluster/record.js';

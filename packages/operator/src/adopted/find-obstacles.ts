@@ -1,13 +1,13 @@
-import { imageNamed, surveyInstances } from '@moult/aws';
+import { imageNamed, surveyInstances } from '@moult/aws/internal';
+import { describeRefusal } from '@moult/rolling-upgrade';
 import {
-  describeRefusal,
   errorMessage,
   type Guests,
   type Intent,
   type Journal,
   nothingYet,
   replay,
-} from '@moult/rolling-upgrade';
+} from '@moult/rolling-upgrade/internal';
 import type { Account } from './cluster/account.js';
 import { recheckInstances } from './recheck-instances.js';
 import type { AdoptedCluster } from './cluster/record.js';

@@ -1,4 +1,4 @@
-import { GroupSuspension, type ScalingGroupState } from '@moult/aws';
+import { GroupSuspension, type ScalingGroupState } from '@moult/aws/internal';
 import { shellWord } from '../render/shell-word.js';
 import type { Account } from './cluster/account.js';
 import type { AdoptedCluster } from './cluster/record.js';

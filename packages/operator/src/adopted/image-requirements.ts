@@ -1,4 +1,4 @@
-import { type AdoptedNode, savedFilesName } from '@moult/aws';
+import { type AdoptedNode, savedFilesName } from '@moult/aws/internal';
 import { type AdoptedCluster, splitByUnit } from './cluster/record.js';
 
 /**

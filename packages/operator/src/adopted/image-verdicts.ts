@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { PutObjectCommand } from '@aws-sdk/client-s3';
-import { tryParseRecord, userDataOf } from '@moult/aws';
+import { tryParseRecord, userDataOf } from '@moult/aws/internal';
 import { z } from 'zod';
 import { readObject } from '../account/read-object.js';
 import type { Account } from './cluster/account.js';

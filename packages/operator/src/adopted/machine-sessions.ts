@@ -1,4 +1,4 @@
-import { type Pins, RootSshPool } from '@moult/aws';
+import { type Pins, RootSshPool } from '@moult/aws/internal';
 import { sshRoute } from '../account/ssh-route.js';
 import { hostOf } from '../account/host-of.js';
 import type { Account } from './cluster/account.js';

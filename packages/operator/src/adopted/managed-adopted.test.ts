@@ -1,6 +1,7 @@
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { renderHtml, type RunReport } from '@moult/report';
+import { renderHtml } from '@moult/report';
+import type { RunReport } from '@moult/report/internal';
 import type { ServiceDefinition } from '@moult/service';
 import { expect, test } from 'vitest';
 import { loadReport } from '../report/load-report.js';

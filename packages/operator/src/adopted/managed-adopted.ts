@@ -5,7 +5,7 @@ import type {
   Runner,
   Target,
 } from '../rollout/managed-cluster.js';
-import { callerIdentity } from '@moult/aws';
+import { callerIdentity } from '@moult/aws/internal';
 import { CommandFailed } from '@moult/service';
 import { memoize } from '../program/memoize.js';
 import { frontendOf } from '../program/frontend.js';

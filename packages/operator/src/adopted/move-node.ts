@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { giveOwnVolume, moveData } from '@moult/aws';
+import { giveOwnVolume, moveData } from '@moult/aws/internal';
 import { CommandFailed } from '@moult/service';
 import type { Account } from './cluster/account.js';
 import type { MemberNode } from './cluster/record.js';

@@ -1,4 +1,4 @@
-import type { MemberSeen } from '@moult/rolling-upgrade';
+import type { MemberSeen } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
 import { moveOneByOne, type MoveSteps } from './move-one-by-one.js';
 

@@ -1,4 +1,9 @@
-import { listDowntime, type LookPorts, type MemberSeen, type ServiceSeen } from '@moult/rolling-upgrade';
+import {
+  listDowntime,
+  type LookPorts,
+  type MemberSeen,
+  type ServiceSeen,
+} from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { lastAnswer } from '../program/last-answer.js';
 import { refuseDowntime } from '../rollout/accepted-downtime.js';

@@ -1,5 +1,5 @@
-import { adoptedEnvironment, type KeptSnapshot, keptSnapshots, removeResource } from '@moult/aws';
-import type { KnownRoot } from '@moult/rolling-upgrade';
+import { adoptedEnvironment, type KeptSnapshot, keptSnapshots, removeResource } from '@moult/aws/internal';
+import type { KnownRoot } from '@moult/rolling-upgrade/internal';
 import { prunableSnapshots } from '../rollout/prunable-snapshots.js';
 import type { Account } from './cluster/account.js';
 import type { AdoptedCluster } from './cluster/record.js';

@@ -1,24 +1,22 @@
 import { join } from 'node:path';
+import { Ec2Attachments, S3Pins } from '@moult/aws';
 import {
   AdoptedObserver,
   AdoptedGuests,
-  Ec2Attachments,
   Ec2Roots,
   type RootSshPool,
   runScript,
   S3ArchiveDigests,
-  S3Pins,
   siteOf,
   type SshSession,
-} from '@moult/aws';
+} from '@moult/aws/internal';
+import type { Ports, ServiceRules } from '@moult/rolling-upgrade';
 import {
   type Machines,
   type Outcome,
-  type Ports,
-  type ServiceRules,
   type ServiceSeen,
   settingsSchema,
-} from '@moult/rolling-upgrade';
+} from '@moult/rolling-upgrade/internal';
 import { journalOf } from '../operations/current-run.js';
 import { DeadlineExtension, type ExtensiblePorts } from '../rollout/observe-until-healthy.js';
 import type {

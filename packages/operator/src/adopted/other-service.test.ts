@@ -1,6 +1,6 @@
 import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import type { SshSession } from '@moult/aws';
+import type { SshSession } from '@moult/aws/internal';
 import type { ServiceDriver, ServiceRules } from '@moult/rolling-upgrade';
 import { type ClusterConnection, CommandFailed, type ServiceDefinition } from '@moult/service';
 import { expect, test } from 'vitest';

@@ -1,5 +1,5 @@
-import { adoptedPolicy, type PolicyDocument, withTunnel } from '@moult/aws';
-import { partitionOf } from '@moult/cluster-stack';
+import { adoptedPolicy, type PolicyDocument, withTunnel } from '@moult/aws/internal';
+import { partitionOf } from '@moult/cluster-stack/internal';
 import { alarmScope } from '../checks/runner-checks.js';
 import type { Account } from './cluster/account.js';
 import { accessParameter } from './cluster/member-access.js';

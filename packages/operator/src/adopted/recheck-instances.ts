@@ -1,4 +1,4 @@
-import type { InstanceSurvey } from '@moult/aws';
+import type { InstanceSurvey } from '@moult/aws/internal';
 import type { AdoptedCluster, MemberNode } from './cluster/record.js';
 import type { AdoptableService } from './cluster/services.js';
 import type { Finding } from './survey/finding.js';

@@ -1,5 +1,5 @@
 import { consulRules } from '@moult/consul-probe';
-import { type MemberSeen, nothingYet, replay } from '@moult/rolling-upgrade';
+import { type MemberSeen, nothingYet, replay } from '@moult/rolling-upgrade/internal';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
 import { refuseDowngrade, writtenVersions } from './refuse-downgrade.js';

@@ -1,13 +1,11 @@
+import { describeRefusal, gather, type ServiceRules } from '@moult/rolling-upgrade';
 import {
-  describeRefusal,
-  gather,
   type GuestSeen,
   hasPassed,
   type LookPorts,
   type Progress,
-  type ServiceRules,
   type ServiceSeen,
-} from '@moult/rolling-upgrade';
+} from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { observeUntilHealthy } from '../rollout/observe-until-healthy.js';
 import type { AdoptedSession } from './adopted-target.js';

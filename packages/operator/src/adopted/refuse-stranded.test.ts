@@ -1,4 +1,4 @@
-import type { Plan } from '@moult/rolling-upgrade';
+import type { Plan } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
 import { strandedNodes } from './refuse-stranded.js';
 

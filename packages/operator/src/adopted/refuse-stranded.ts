@@ -1,4 +1,4 @@
-import type { LookPorts, Progress } from '@moult/rolling-upgrade';
+import type { LookPorts, Progress } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { type CommandHints, reasonPlaceholder } from '../render/command-hints.js';
 

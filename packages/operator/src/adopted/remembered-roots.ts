@@ -1,5 +1,7 @@
-import { listRootTasks, S3Pins } from '@moult/aws';
-import { type KnownRoot, knownRoots, type Progress } from '@moult/rolling-upgrade';
+import { S3Pins } from '@moult/aws';
+import { listRootTasks } from '@moult/aws/internal';
+import { knownRoots } from '@moult/rolling-upgrade';
+import type { KnownRoot, Progress } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { cautionLine } from '../render/plan-lines.js';
 import { previousTarget, type RolloutTarget, toRollbackTarget } from './choose-image.js';

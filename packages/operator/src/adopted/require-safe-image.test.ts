@@ -1,4 +1,4 @@
-import type { Image } from '@moult/rolling-upgrade';
+import type { Image } from '@moult/rolling-upgrade/internal';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { adoptedAccount } from '../testing/adopted-account.js';
 import { awsClients, named } from '../testing/aws-clients.js';

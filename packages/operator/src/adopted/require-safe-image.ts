@@ -1,5 +1,5 @@
-import { makeMachineWithoutData, overwrittenFiles, tryEmptyStart } from '@moult/aws';
-import { errorMessage, type Image } from '@moult/rolling-upgrade';
+import { makeMachineWithoutData, overwrittenFiles, tryEmptyStart } from '@moult/aws/internal';
+import { errorMessage, type Image } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { cautionLine } from '../render/plan-lines.js';
 import type { Account } from './cluster/account.js';

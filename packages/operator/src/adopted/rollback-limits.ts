@@ -1,5 +1,6 @@
-import { adoptedEnvironment, keptSnapshots } from '@moult/aws';
-import type { ServiceRules, ServiceSeen } from '@moult/rolling-upgrade';
+import { adoptedEnvironment, keptSnapshots } from '@moult/aws/internal';
+import type { ServiceRules } from '@moult/rolling-upgrade';
+import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
 import type { Account } from './cluster/account.js';
 import type { AdoptedCluster } from './cluster/record.js';
 

@@ -1,5 +1,5 @@
-import { listRuns } from '@moult/aws';
-import { errorMessage, isDescribed, nothingYet, type Plan, replay } from '@moult/rolling-upgrade';
+import { listRuns } from '@moult/aws/internal';
+import { errorMessage, isDescribed, nothingYet, type Plan, replay } from '@moult/rolling-upgrade/internal';
 import { journalOf } from '../operations/current-run.js';
 import type { Account } from './cluster/account.js';
 import { runRecordsOf } from './managed-adopted.js';

@@ -1,4 +1,4 @@
-import { S3SettingsJournal } from '@moult/aws';
+import { S3SettingsJournal } from '@moult/aws/internal';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { currentRun } from '../operations/current-run.js';
 import { assignCluster } from '../rollout/admit-action.js';

@@ -6,7 +6,8 @@ import {
   SetInstanceHealthCommand,
 } from '@aws-sdk/client-auto-scaling';
 import { CreateLaunchTemplateCommand, CreateSubnetCommand, CreateVpcCommand } from '@aws-sdk/client-ec2';
-import { type Clients, closeClients, ensureBucket, newClients } from '@moult/aws';
+import { newClients } from '@moult/aws';
+import { type Clients, closeClients, ensureBucket } from '@moult/aws/internal';
 import { LocalCloud } from '@moult/local-cloud';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Account } from './cluster/account.js';

@@ -9,8 +9,8 @@ import {
   removeObject,
   type ScalingGroupState,
   type SuspendedGroup,
-} from '@moult/aws';
-import { errorMessage, type Guests, type RunEnd } from '@moult/rolling-upgrade';
+} from '@moult/aws/internal';
+import { errorMessage, type Guests, type RunEnd } from '@moult/rolling-upgrade/internal';
 import { z } from 'zod';
 import { CommandFailed } from '@moult/service';
 import { readObject } from '../account/read-object.js';

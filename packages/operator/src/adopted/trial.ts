@@ -8,8 +8,8 @@ import {
   tagKeys,
   trialEnvironment,
   type TrialRequest,
-} from '@moult/aws';
-import type { Image } from '@moult/rolling-upgrade';
+} from '@moult/aws/internal';
+import type { Image } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { lastAnswer } from '../program/last-answer.js';
 import type { Account } from './cluster/account.js';

@@ -1,5 +1,5 @@
 import { etcd } from '@moult/etcd-probe/service';
-import { type LookPorts, nothingYet, type Progress } from '@moult/rolling-upgrade';
+import { type LookPorts, nothingYet, type Progress } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
 import { type CommandFailed } from '@moult/service';
 import type { RunSeen } from '../operations/current-run.js';

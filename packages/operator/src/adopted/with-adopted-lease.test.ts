@@ -1,5 +1,5 @@
 import { CreateVolumeCommand, EC2Client } from '@aws-sdk/client-ec2';
-import type { Image } from '@moult/rolling-upgrade';
+import type { Image } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
 import { adoptedAccount } from '../testing/adopted-account.js';
 import { awsClients } from '../testing/aws-clients.js';

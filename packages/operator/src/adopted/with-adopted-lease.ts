@@ -1,4 +1,4 @@
-import { gated, withThrottleRetry } from '@moult/aws';
+import { gated, withThrottleRetry } from '@moult/aws/internal';
 import type { LeaseName } from '../operations/lease.js';
 import type { OperationCommand } from '../operations/operation.js';
 import { withOperation } from '../operations/with-operation.js';

@@ -5,8 +5,8 @@ import {
   runAsRoot,
   stagedPath,
   stagingPath,
-} from '@moult/aws';
-import { errorMessage } from '@moult/rolling-upgrade';
+} from '@moult/aws/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { type ArchiveSupport, CommandFailed } from '@moult/service';
 import type { Member } from './members.js';
 import { createOldImageRefusal } from './point-in-time.js';

@@ -1,7 +1,8 @@
 import { buffer } from 'node:stream/consumers';
-import type { BackupManifest } from '@moult/aws';
+import type { BackupManifest } from '@moult/aws/internal';
 import { etcd } from '@moult/etcd-probe/service';
-import { done, guardFound, type ServiceRules } from '@moult/rolling-upgrade';
+import { done, type ServiceRules } from '@moult/rolling-upgrade';
+import { guardFound } from '@moult/rolling-upgrade/internal';
 import { Scenario, simRules } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
 import { manageBackups } from './backup.js';

@@ -1,7 +1,8 @@
 import { buffer } from 'node:stream/consumers';
-import { type BackupContent, type BackupManifest, readSnapshotKey } from '@moult/aws';
-import { openSnapshot, type StoredFile } from '@moult/member-probe';
-import { type Call, done, type Outcome, type ServiceDriver } from '@moult/rolling-upgrade';
+import { type BackupContent, type BackupManifest, readSnapshotKey } from '@moult/aws/internal';
+import { openSnapshot, type StoredFile } from '@moult/member-probe/internal';
+import { done, type ServiceDriver } from '@moult/rolling-upgrade';
+import type { Call, Outcome } from '@moult/rolling-upgrade/internal';
 import { type BackupSupport, type ClusterConnection, requireCapability } from '@moult/service';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 import { backupsOf } from './stored-backups.js';

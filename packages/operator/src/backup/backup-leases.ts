@@ -1,4 +1,4 @@
-import { poll } from '@moult/aws';
+import { poll } from '@moult/aws/internal';
 import { CommandFailed, requireCapability } from '@moult/service';
 import { openLease } from '../operations/lease.js';
 import { withOperation } from '../operations/with-operation.js';

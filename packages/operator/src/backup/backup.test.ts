@@ -1,4 +1,4 @@
-import { type BackupManifest, S3RestoreJournal } from '@moult/aws';
+import { type BackupManifest, S3RestoreJournal } from '@moult/aws/internal';
 import { breakNode, Scenario } from '@moult/rolling-upgrade/simulator';
 import type { RestoreContext } from '@moult/service';
 import { expect, test } from 'vitest';

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { BackupManifest } from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
+import type { BackupManifest } from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { CommandFailed, type ExitCode, requireCapability } from '@moult/service';
 import { reportDeclined } from '../program/outcome.js';
 import { withBorrowedSsh } from '../provisioned/rollout/open-ssh.js';

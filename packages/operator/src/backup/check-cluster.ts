@@ -1,4 +1,4 @@
-import { clusterInstances, tagKeys, tagOf } from '@moult/aws';
+import { clusterInstances, tagKeys, tagOf } from '@moult/aws/internal';
 import { CommandFailed } from '@moult/service';
 import { readRestoreBlocker } from '../operations/restore-record.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';

@@ -1,4 +1,4 @@
-import type { RestoreEntry } from '@moult/aws';
+import type { RestoreEntry } from '@moult/aws/internal';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 import { readBackup } from './backup-content.js';
 import { createSourceRefusal } from './other-restore.js';

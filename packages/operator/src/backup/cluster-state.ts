@@ -1,5 +1,6 @@
-import type { ClusterDescription } from '@moult/cluster-stack';
-import { guardFound, guardLeft, type LookPorts, type MemberAnswer } from '@moult/rolling-upgrade';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import { guardLeft, type MemberAnswer } from '@moult/rolling-upgrade';
+import { guardFound, type LookPorts } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { nodesOf } from '../provisioned/engine/release-of.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';

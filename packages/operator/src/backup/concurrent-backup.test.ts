@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { DescribeSnapshotsCommand } from '@aws-sdk/client-ec2';
 import { PutObjectCommand } from '@aws-sdk/client-s3';
-import { S3RestoreJournal } from '@moult/aws';
+import { S3RestoreJournal } from '@moult/aws/internal';
 import { expect, test, vi } from 'vitest';
 import { openLease } from '../operations/lease.js';
 import { assignCommand } from '../provisioned/session/admit-session.js';

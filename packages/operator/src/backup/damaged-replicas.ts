@@ -1,5 +1,5 @@
-import type { ClusterDescription } from '@moult/cluster-stack';
-import { errorMessage } from '@moult/rolling-upgrade';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { openObservedCluster } from '../provisioned/rollout/open-run.js';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 

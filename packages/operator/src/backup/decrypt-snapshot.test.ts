@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import * as aws from '@moult/aws';
-import { snapshotFolder } from '@moult/member-probe';
+import { newClients } from '@moult/aws';
+import { snapshotFolder } from '@moult/member-probe/internal';
 import { requireCapability } from '@moult/service';
 import { expect, test, vi } from 'vitest';
 import { listRecords } from '../operations/records.js';
@@ -51,7 +51,7 @@ test("a run's snapshot is encrypted, and one command decrypts it after the clust
   const invocation = stubAccount(session.folder, store);
   expect(await decryptSnapshot(invocation, { file, out })).toBe(0);
   expect([readFileSync(out, 'utf8') === content, statSync(out).mode & 0o777]).toEqual([true, 0o600]);
-  expect(vi.mocked(aws.newClients).mock.lastCall?.[0]?.region).toBe(description.region);
+  expect(vi.mocked(newClients).mock.lastCall?.[0]?.region).toBe(description.region);
 
   await expect(decryptSnapshot(invocation, { file, out })).rejects.toThrow('a new file cannot be created');
   await expect(decryptSnapshot(invocation, { file: out, out: file })).rejects.toThrow('is not encrypted');

@@ -1,8 +1,13 @@
 import { open, rm } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { readSnapshotKey } from '@moult/aws';
-import { openSnapshot, readKeyLocation, SnapshotDamaged, type StoredFile } from '@moult/member-probe';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { readSnapshotKey } from '@moult/aws/internal';
+import {
+  openSnapshot,
+  readKeyLocation,
+  SnapshotDamaged,
+  type StoredFile,
+} from '@moult/member-probe/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { type Account, type AccountInvocation, withAccount } from '../adopted/cluster/account.js';
 import { frontendOf } from '../program/frontend.js';

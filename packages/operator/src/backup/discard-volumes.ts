@@ -1,5 +1,5 @@
-import { clusterInstances, poll, removeResource, startSnapshot, tagKeys, tagOf } from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
+import { clusterInstances, poll, removeResource, startSnapshot, tagKeys, tagOf } from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { CommandFailed } from '@moult/service';
 import { applyStack } from '../provisioned/rollout/apply-stack.js';
 import { buildConnectionTarget } from '../provisioned/rollout/open-run.js';

@@ -1,5 +1,10 @@
-import { type BackupManifest, findInstanceType, initializationMiBps, volumeSnapshots } from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
+import {
+  type BackupManifest,
+  findInstanceType,
+  initializationMiBps,
+  volumeSnapshots,
+} from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { type BackupSupport, requireCapability } from '@moult/service';
 import { clusterId, type ClusterSession } from '../provisioned/session/cluster-session.js';
 import { defaults } from '../provisioned/session/resolve-settings.js';

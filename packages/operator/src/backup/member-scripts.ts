@@ -1,4 +1,4 @@
-import type { ScriptTarget } from '@moult/aws';
+import type { ScriptTarget } from '@moult/aws/internal';
 import { openForObservation, SshPools } from '../provisioned/engine/open-cluster.js';
 import { buildConnectionTarget } from '../provisioned/rollout/open-run.js';
 import { type ClusterSession, readCurrentStackState } from '../provisioned/session/cluster-session.js';

@@ -1,6 +1,6 @@
-import { type ScriptTarget, SourceVolumes, tagKeys } from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
-import { errorMessage, type LookPorts } from '@moult/rolling-upgrade';
+import { type ScriptTarget, SourceVolumes, tagKeys } from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import { errorMessage, type LookPorts } from '@moult/rolling-upgrade/internal';
 import type { ClusterTarget, SshPools } from '../provisioned/engine/open-cluster.js';
 import type { LeasedSession } from '../provisioned/stack/with-cluster-lease.js';
 

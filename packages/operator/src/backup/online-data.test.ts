@@ -1,4 +1,5 @@
-import { S3RestoreJournal, SshGuests } from '@moult/aws';
+import { SshGuests } from '@moult/aws';
+import { S3RestoreJournal } from '@moult/aws/internal';
 import { CommandFailed, type KeptState } from '@moult/service';
 import { expect, test, vi } from 'vitest';
 import { readRestoreBlocker } from '../operations/restore-record.js';

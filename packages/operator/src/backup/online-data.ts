@@ -5,8 +5,8 @@ import {
   type RestoreEntry,
   runAsRoot,
   withdrawInitialise,
-} from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
+} from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import {
   CommandFailed,
   type KeptState,

@@ -1,4 +1,4 @@
-import type { RestoreEntry } from '@moult/aws';
+import type { RestoreEntry } from '@moult/aws/internal';
 import type { CommandFailed } from '@moult/service';
 import { createRefusal } from '../operations/describe-operation.js';
 import { assignCommand } from '../provisioned/session/admit-session.js';

@@ -1,4 +1,4 @@
-import type { BackupManifest } from '@moult/aws';
+import type { BackupManifest } from '@moult/aws/internal';
 import type { BackupSupport } from '@moult/service';
 import { expect, test, vi } from 'vitest';
 import { readMonitoring } from '../cluster/monitoring.js';

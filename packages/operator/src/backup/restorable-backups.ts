@@ -1,6 +1,6 @@
-import { type BackupManifest, findImage } from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { type BackupManifest, findImage } from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { requireCapability } from '@moult/service';
 import type { ResolvedCluster } from '../definition/resolved.js';
 import { frontendOf } from '../program/frontend.js';

@@ -1,7 +1,8 @@
 import { PutObjectCommand } from '@aws-sdk/client-s3';
-import { S3RestoreJournal } from '@moult/aws';
+import { S3RestoreJournal } from '@moult/aws/internal';
 import { etcd } from '@moult/etcd-probe/service';
-import { done, guardFound, nothingYet, replay } from '@moult/rolling-upgrade';
+import { done } from '@moult/rolling-upgrade';
+import { guardFound, nothingYet, replay } from '@moult/rolling-upgrade/internal';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { type LoadInput, requireCapability } from '@moult/service';
 import { expect, test } from 'vitest';

@@ -1,5 +1,5 @@
-import { credentialsExpiry, type RestoreEntry } from '@moult/aws';
-import { defaultSettings, spanText } from '@moult/rolling-upgrade';
+import { credentialsExpiry, type RestoreEntry } from '@moult/aws/internal';
+import { defaultSettings, spanText } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { adviseExpiry } from '../provisioned/rollout/expired-certificates.js';
 import { type ClusterSession, readCurrentStackState } from '../provisioned/session/cluster-session.js';

@@ -7,8 +7,8 @@ import {
   type SourceVolumes,
   stageSnapshot,
   withSource,
-} from '@moult/aws';
-import { errorMessage } from '@moult/rolling-upgrade';
+} from '@moult/aws/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import {
   type BackupSupport,
   CommandFailed,

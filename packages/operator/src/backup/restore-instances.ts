@@ -1,5 +1,5 @@
-import type { ClusterDescription } from '@moult/cluster-stack';
-import { type CloudSeen, errorMessage, type InstanceSeen } from '@moult/rolling-upgrade';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import { type CloudSeen, errorMessage, type InstanceSeen } from '@moult/rolling-upgrade/internal';
 import { buildConnectionTarget } from '../provisioned/rollout/open-run.js';
 import { readCurrentStackState } from '../provisioned/session/cluster-session.js';
 import { holdServiceAddresses } from '../provisioned/stack/hold-addresses.js';

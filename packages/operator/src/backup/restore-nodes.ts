@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import { runAsRoot, type ScriptTarget } from '@moult/aws';
-import type { Call, CloudSeen, Outcome, Result } from '@moult/rolling-upgrade';
+import { runAsRoot, type ScriptTarget } from '@moult/aws/internal';
+import type { Call, CloudSeen, Outcome, Result } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, DeadlinePassed, poll, type PollResult } from '@moult/service';
 import {
   type ClusterTarget,

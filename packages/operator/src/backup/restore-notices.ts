@@ -1,5 +1,5 @@
-import type { BackupManifest, SurvivorRecovery } from '@moult/aws';
-import type { Observation } from '@moult/rolling-upgrade';
+import type { BackupManifest, SurvivorRecovery } from '@moult/aws/internal';
+import type { Observation } from '@moult/rolling-upgrade/internal';
 import { requireCapability } from '@moult/service';
 import { isPartitioned } from '../provisioned/rollout/lost-replicas.js';
 import { canRecover } from '../provisioned/rollout/repair-advice.js';

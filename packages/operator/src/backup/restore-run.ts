@@ -1,6 +1,6 @@
-import { type RestoreEntry, type RestoreStage, S3RestoreJournal } from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { type RestoreEntry, type RestoreStage, S3RestoreJournal } from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, requireCapability } from '@moult/service';
 import { updateRestoredRecords } from '../operations/records.js';
 import { readUnfinishedRestore } from '../operations/restore-record.js';

@@ -1,4 +1,4 @@
-import { dataPath, runAsRoot, volumeUseCommand } from '@moult/aws';
+import { dataPath, runAsRoot, volumeUseCommand } from '@moult/aws/internal';
 import { type BackupSupport, requireCapability, type RestoreContext } from '@moult/service';
 import { describeCauses } from '../diagnosis/remedies.js';
 import { readRevokedLogins } from '../provisioned/logins/login-journal.js';

@@ -1,5 +1,5 @@
 import { PutObjectCommand } from '@aws-sdk/client-s3';
-import { type BackupManifest, type RestoreStage, S3RestoreJournal } from '@moult/aws';
+import { type BackupManifest, type RestoreStage, S3RestoreJournal } from '@moult/aws/internal';
 import { expect, test } from 'vitest';
 import { manageBackups } from './backup.js';
 import { parseBackupCommand } from './backup-request.js';

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import type { RestoreEntry } from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
+import type { RestoreEntry } from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { CommandFailed, type ExitCode, type KeptState, requireCapability } from '@moult/service';
 import { readUnfinishedRestore } from '../operations/restore-record.js';
 import { admitCommand } from '../operations/with-operation.js';

@@ -1,4 +1,4 @@
-import type { ClusterDescription } from '@moult/cluster-stack';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { ChosenImage } from '../provisioned/session/choose-image.js';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 import { readVolumeVersions } from '../provisioned/stack/initialised-volumes.js';

@@ -1,5 +1,5 @@
 import { PutObjectCommand } from '@aws-sdk/client-s3';
-import { allows, type PolicyDocument } from '@moult/aws';
+import { allows, type PolicyDocument } from '@moult/aws/internal';
 import { type ArchiveSupport, type BackupSupport, requireCapability } from '@moult/service';
 import { expect, test, vi } from 'vitest';
 import { restoreDefined } from '../defined/restore.js';

@@ -1,6 +1,6 @@
-import { grantArchiveRead, revokeArchiveRead, runAsRoot } from '@moult/aws';
-import { partitionOf } from '@moult/cluster-stack';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { grantArchiveRead, revokeArchiveRead, runAsRoot } from '@moult/aws/internal';
+import { partitionOf } from '@moult/cluster-stack/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { clusterPrefix } from '../provisioned/engine/open-cluster.js';
 import {
   clusterId,

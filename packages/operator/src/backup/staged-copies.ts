@@ -1,5 +1,5 @@
-import { discardStagedSnapshot, type RestoreEntry, SourceVolumes, stagingPath } from '@moult/aws';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { discardStagedSnapshot, type RestoreEntry, SourceVolumes, stagingPath } from '@moult/aws/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { openForObservation, SshPools } from '../provisioned/engine/open-cluster.js';
 import { buildConnectionTarget } from '../provisioned/rollout/open-run.js';
 import { clusterId, readCurrentStackState } from '../provisioned/session/cluster-session.js';

@@ -4,7 +4,7 @@ import {
   BackupStore,
   removeResource,
   volumeSnapshots,
-} from '@moult/aws';
+} from '@moult/aws/internal';
 import { CommandFailed, requireCapability } from '@moult/service';
 import { clusterPrefix } from '../provisioned/engine/open-cluster.js';
 import { clusterId, type ClusterSession } from '../provisioned/session/cluster-session.js';

@@ -4,9 +4,9 @@ import {
   runAsRoot,
   S3RestoreJournal,
   type SurvivorSource,
-} from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
-import { errorMessage, type GuestSeen } from '@moult/rolling-upgrade';
+} from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import { errorMessage, type GuestSeen } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type LogPosition, requireCapability } from '@moult/service';
 import { buildConnectionTarget } from '../provisioned/rollout/open-run.js';
 import { type ClusterSession, recordsLocation } from '../provisioned/session/cluster-session.js';

@@ -1,5 +1,5 @@
-import type { ClusterDescription } from '@moult/cluster-stack';
-import type { Observation } from '@moult/rolling-upgrade';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import type { Observation } from '@moult/rolling-upgrade/internal';
 import { requireCapability } from '@moult/service';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 import { defaults } from '../provisioned/session/resolve-settings.js';

@@ -1,5 +1,5 @@
 import { PutObjectCommand } from '@aws-sdk/client-s3';
-import { S3RestoreJournal } from '@moult/aws';
+import { S3RestoreJournal } from '@moult/aws/internal';
 import { expect, test } from 'vitest';
 import { readUnfinishedRestore } from '../operations/restore-record.js';
 import { admitSession } from '../provisioned/session/admit-session.js';

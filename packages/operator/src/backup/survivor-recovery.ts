@@ -5,9 +5,9 @@ import {
   S3RestoreJournal,
   type SurvivorRecovery,
   type SurvivorSource,
-} from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
-import type { Observation } from '@moult/rolling-upgrade';
+} from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import type { Observation } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { frontendOf } from '../program/frontend.js';
 import { knownNodes } from '../provisioned/commands/replace.js';

@@ -1,6 +1,6 @@
-import type { RestoreEntry, SurvivorRecovery, SurvivorSource } from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
-import type { Observation } from '@moult/rolling-upgrade';
+import type { RestoreEntry, SurvivorRecovery, SurvivorSource } from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import type { Observation } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { classifyLoss } from '../provisioned/rollout/lost-replicas.js';
 import { diagnoseStack } from '../provisioned/rollout/repair-advice.js';

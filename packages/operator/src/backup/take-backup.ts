@@ -5,9 +5,9 @@ import {
   keepImageUntil,
   tagKeys,
   tagOf,
-} from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
-import { errorMessage } from '@moult/rolling-upgrade';
+} from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { type BackupSupport, CommandFailed, requireCapability } from '@moult/service';
 import type { ObservedCluster } from '../provisioned/engine/open-cluster.js';
 import { openObservedCluster } from '../provisioned/rollout/open-run.js';

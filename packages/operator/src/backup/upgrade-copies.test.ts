@@ -1,5 +1,5 @@
-import type { Plan } from '@moult/rolling-upgrade';
-import * as aws from '@moult/aws';
+import type { Plan } from '@moult/rolling-upgrade/internal';
+import * as aws from '@moult/aws/internal';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { BackupAccount } from '../testing/backup-account.js';
 import { clusterTags } from '../testing/recorded-session.js';

@@ -1,6 +1,7 @@
 import { basename, join } from 'node:path';
-import { type AcceptedPlan, acceptedPlans, type BackupManifest, volumeSnapshots } from '@moult/aws';
-import { guardFound, guardLeft, nothingYet, type Plan, replay } from '@moult/rolling-upgrade';
+import { type AcceptedPlan, acceptedPlans, type BackupManifest, volumeSnapshots } from '@moult/aws/internal';
+import { guardLeft } from '@moult/rolling-upgrade';
+import { guardFound, nothingYet, type Plan, replay } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, requireCapability } from '@moult/service';
 import { clusterPrefix } from '../provisioned/engine/open-cluster.js';
 import { isOut } from '../provisioned/engine/rebuild-member.js';

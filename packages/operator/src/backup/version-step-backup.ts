@@ -1,4 +1,4 @@
-import type { ClusterDescription } from '@moult/cluster-stack';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { observeDataVersions } from '../provisioned/rollout/data-versions.js';
 import { chooseImage } from '../provisioned/session/choose-image.js';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';

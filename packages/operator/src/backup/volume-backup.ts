@@ -6,8 +6,8 @@ import {
   type VolumeSnapshot,
   volumeSnapshots,
   withSource,
-} from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
+} from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { type BackupSupport, CommandFailed } from '@moult/service';
 import { openForObservation, SshPools } from '../provisioned/engine/open-cluster.js';
 import { buildConnectionTarget } from '../provisioned/rollout/open-run.js';

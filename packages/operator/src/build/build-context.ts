@@ -1,21 +1,21 @@
 import { join } from 'node:path';
 import { EC2Client } from '@aws-sdk/client-ec2';
+import { newClients } from '@moult/aws';
 import {
   ignoreFolder,
   callerIdentity,
   closeClients,
   environmentSettings,
-  newClients,
   thisProcess,
   withAllPages,
-} from '@moult/aws';
+} from '@moult/aws/internal';
+import { build } from '@moult/image-builder';
 import {
-  build,
   buildDirectories,
   type BuildResult,
   type BuildSettings,
   watchFor,
-} from '@moult/image-builder';
+} from '@moult/image-builder/internal';
 import type { CloudAccess } from '../account/cloud-access.js';
 import { cloudFor } from '../account/cloud-for.js';
 import { withVariables } from '../account/command-setup.js';

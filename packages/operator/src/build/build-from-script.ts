@@ -1,6 +1,8 @@
 import { join, resolve } from 'node:path';
-import { closeClients, ignoreFolder, imageNamed, newClients, thisProcess, variable } from '@moult/aws';
-import { build, buildDirectories, describeImage, scriptDefinition, watchFor } from '@moult/image-builder';
+import { newClients } from '@moult/aws';
+import { closeClients, ignoreFolder, imageNamed, thisProcess, variable } from '@moult/aws/internal';
+import { build } from '@moult/image-builder';
+import { buildDirectories, describeImage, scriptDefinition, watchFor } from '@moult/image-builder/internal';
 import { CommandFailed } from '@moult/service';
 import { z } from 'zod';
 import { cloudFor } from '../account/cloud-for.js';

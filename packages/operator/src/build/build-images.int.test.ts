@@ -7,8 +7,9 @@ import {
   EC2Client,
   RunInstancesCommand,
 } from '@aws-sdk/client-ec2';
-import { findImage, readHostKeys, withAllPages } from '@moult/aws';
-import { changeStatus, describeImage, tagList } from '@moult/image-builder';
+import { readHostKeys } from '@moult/aws';
+import { findImage, withAllPages } from '@moult/aws/internal';
+import { changeStatus, describeImage, tagList } from '@moult/image-builder/internal';
 import { LocalCloud } from '@moult/local-cloud';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { localImageId } from '../defined/pinned-image.js';

@@ -1,7 +1,7 @@
 import { cp, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Image } from '@aws-sdk/client-ec2';
-import { tagRecord } from '@moult/image-builder';
+import { tagRecord } from '@moult/image-builder/internal';
 import { describe, expect, test } from 'vitest';
 import type { ClusterDefinition } from '../config/define-cluster.js';
 import { buildProject } from '../testing/build-project.js';

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { CopyImageCommand, type EC2Client, type Image } from '@aws-sdk/client-ec2';
-import { isFatalAwsError, poll } from '@moult/aws';
-import { buildFeatureTags, describeImage, tagKeys, tagList } from '@moult/image-builder';
+import { isFatalAwsError, poll } from '@moult/aws/internal';
+import { buildFeatureTags, describeImage, tagKeys, tagList } from '@moult/image-builder/internal';
 import { CommandFailed } from '@moult/service';
 import type { DefinedCluster } from '../defined/context.js';
 import { copiesOf, copyOfTag } from '../defined/pinned-image.js';

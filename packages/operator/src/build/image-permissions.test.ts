@@ -1,5 +1,5 @@
 import { CreateTagsCommand } from '@aws-sdk/client-ec2';
-import { allows, type PolicyDocument } from '@moult/aws';
+import { allows, type PolicyDocument } from '@moult/aws/internal';
 import { expect, test } from 'vitest';
 import type { Command } from '../cluster/command.js';
 import { buildPolicy } from '../cluster/read-commands.js';

@@ -1,5 +1,5 @@
-import { imagePolicy, type PolicyDocument } from '@moult/aws';
-import { partitionOf } from '@moult/cluster-stack';
+import { imagePolicy, type PolicyDocument } from '@moult/aws/internal';
+import { partitionOf } from '@moult/cluster-stack/internal';
 import { type DefinedCluster, definedCluster } from '../defined/context.js';
 import { loadClusters, selectClusters } from '../definition/load.js';
 import { imageIdentity } from '../definition/resolved.js';

@@ -1,4 +1,4 @@
-import { type BuildResult, describeImage, tagKeys, tagRecord } from '@moult/image-builder';
+import { type BuildResult, describeImage, tagKeys, tagRecord } from '@moult/image-builder/internal';
 import { CommandFailed } from '@moult/service';
 import type { DefinedCluster } from '../defined/context.js';
 import { readGuestScripts } from '../defined/guest-scripts.js';

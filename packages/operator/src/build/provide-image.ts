@@ -1,6 +1,13 @@
 import { CreateTagsCommand, type EC2Client, type Image } from '@aws-sdk/client-ec2';
-import { poll } from '@moult/aws';
-import { describeImage, shareImage, snapshotIds, tagKeys, tagList, tagRecord } from '@moult/image-builder';
+import { poll } from '@moult/aws/internal';
+import {
+  describeImage,
+  shareImage,
+  snapshotIds,
+  tagKeys,
+  tagList,
+  tagRecord,
+} from '@moult/image-builder/internal';
 import { CommandFailed } from '@moult/service';
 import type { DefinedCluster } from '../defined/context.js';
 import { frontendOf } from '../program/frontend.js';

@@ -1,4 +1,4 @@
-import type { AlarmState } from '@moult/aws';
+import type { AlarmState } from '@moult/aws/internal';
 import { expect, test, vi } from 'vitest';
 import type { AlarmOptions } from '../config/define-cluster.js';
 import { CheckedRun } from '../testing/checked-run.js';

@@ -1,5 +1,5 @@
-import type { AlarmState } from '@moult/aws';
-import { type CheckResult, errorMessage, spanText } from '@moult/rolling-upgrade';
+import type { AlarmState } from '@moult/aws/internal';
+import { type CheckResult, errorMessage, spanText } from '@moult/rolling-upgrade/internal';
 import type { AlarmOptions } from '../config/define-cluster.js';
 import type { Gate, GateEvent } from './gate.js';
 import { polled } from './polled.js';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { CheckResult } from '@moult/rolling-upgrade';
+import type { CheckResult } from '@moult/rolling-upgrade/internal';
 import { confirmer, type Terminal } from '../program/confirm.js';
 import type { Gate, GateEvent } from './gate.js';
 import { polled } from './polled.js';

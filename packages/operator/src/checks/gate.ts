@@ -1,4 +1,5 @@
-import type { Check, CheckEvent, NodeSpec, RunningCheck, Settings } from '@moult/rolling-upgrade';
+import type { Check } from '@moult/rolling-upgrade';
+import type { CheckEvent, NodeSpec, RunningCheck, Settings } from '@moult/rolling-upgrade/internal';
 
 /** The part of a check's event that Moult's own checks read. A change of cluster settings has it too, although it is no run. */
 export interface GateEvent extends Omit<CheckEvent, 'plan' | 'progress'> {

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn, type SpawnOptions } from 'node:child_process'
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stripVTControlCharacters } from 'node:util';
-import { type CheckResult, errorMessage } from '@moult/rolling-upgrade';
+import { type CheckResult, errorMessage } from '@moult/rolling-upgrade/internal';
 import type { HookOptions } from '../config/define-cluster.js';
 import type { Gate, GateEvent } from './gate.js';
 import { polled } from './polled.js';

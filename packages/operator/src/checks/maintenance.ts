@@ -1,4 +1,4 @@
-import { type CheckResult, spanText } from '@moult/rolling-upgrade';
+import { type CheckResult, spanText } from '@moult/rolling-upgrade/internal';
 import type { MaintenanceOptions, WindowOptions } from '../config/define-cluster.js';
 import type { Gate, GateEvent } from './gate.js';
 import { weekdays } from './schema.js';

@@ -1,4 +1,4 @@
-import { type CheckResult, type Clock, spanText } from '@moult/rolling-upgrade';
+import { type CheckResult, type Clock, spanText } from '@moult/rolling-upgrade/internal';
 import type { Gate, GateEvent } from './gate.js';
 
 /** How often a running check is polled (ms). */

@@ -1,4 +1,4 @@
-import { type CheckResult, errorMessage, type RunningCheck } from '@moult/rolling-upgrade';
+import { type CheckResult, errorMessage, type RunningCheck } from '@moult/rolling-upgrade/internal';
 
 /** Starts an asynchronous check for the engine to poll. `signal` aborts if the engine cancels it. A rejection pauses the run. */
 export function polled(work: (signal: AbortSignal) => Promise<CheckResult>): RunningCheck {

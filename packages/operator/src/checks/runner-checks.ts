@@ -1,4 +1,4 @@
-import { alarmReader, type ClientOptions } from '@moult/aws';
+import { alarmReader, type ClientOptions } from '@moult/aws/internal';
 import { CommandFailed } from '@moult/service';
 import type { CheckOptions } from '../config/define-cluster.js';
 import { type Frontend, frontendOf } from '../program/frontend.js';

@@ -1,4 +1,4 @@
-import { S3RestoreJournal } from '@moult/aws';
+import { S3RestoreJournal } from '@moult/aws/internal';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { admissionTable, operationKinds } from '../operations/admit.js';
 import { openLease } from '../operations/lease.js';

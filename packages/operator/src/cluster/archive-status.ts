@@ -1,5 +1,5 @@
-import { runAsRoot } from '@moult/aws';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { runAsRoot } from '@moult/aws/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { withMemberScripts } from '../backup/member-scripts.js';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 import { type ArchiveState, judgeArchive, unknownArchive } from './judge-archive.js';

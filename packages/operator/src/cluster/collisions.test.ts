@@ -1,4 +1,4 @@
-import { S3RestoreJournal } from '@moult/aws';
+import { S3RestoreJournal } from '@moult/aws/internal';
 import { expect, test } from 'vitest';
 import { recordsLocation } from '../provisioned/session/cluster-session.js';
 import { SimulatedOperator } from '../testing/simulated-operator.js';

@@ -1,4 +1,4 @@
-import { terminalLine } from '@moult/image-builder';
+import { terminalLine } from '@moult/image-builder/internal';
 import { CommandFailed } from '@moult/service';
 import type { DefinedCluster } from '../defined/context.js';
 import { mergeResult, type ResultFields, mergeOutcome, noOutcome } from '../program/command-output.js';

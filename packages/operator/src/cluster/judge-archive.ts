@@ -1,4 +1,4 @@
-import { spanText } from '@moult/rolling-upgrade';
+import { spanText } from '@moult/rolling-upgrade/internal';
 import type { ArchiveSupport } from '@moult/service';
 import type { ArchiveStatus } from './results.js';
 

@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { describeExpiry } from '../adopted/certificate-ends.js';
 import { assessBackups, describeUnrestorable } from '../backup/restorable-backups.js';
 import { parseDuration } from '../config/duration.js';

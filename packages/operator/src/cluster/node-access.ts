@@ -1,4 +1,5 @@
-import { clusterInstances, type ClusterInstance, S3Pins, type SshSession } from '@moult/aws';
+import { S3Pins } from '@moult/aws';
+import { clusterInstances, type ClusterInstance, type SshSession } from '@moult/aws/internal';
 import { CommandFailed } from '@moult/service';
 import { adoptedPlace } from '../adopted/cluster/record.js';
 import { machineSessions } from '../adopted/machine-sessions.js';

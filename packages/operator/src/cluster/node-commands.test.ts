@@ -1,4 +1,4 @@
-import type { ClusterInstance, SshSession } from '@moult/aws';
+import type { ClusterInstance, SshSession } from '@moult/aws/internal';
 import { expect, test } from 'vitest';
 import { chooseInstance, type NodeAccess } from './node-access.js';
 import { parseSince, readLogs, runOnNode } from './node-commands.js';

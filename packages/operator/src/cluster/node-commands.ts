@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { quoted, serviceLogScript } from '@moult/aws';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { quoted, serviceLogScript } from '@moult/aws/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { parsePointInTime } from '../backup/point-in-time.js';
 import { parseDuration } from '../config/duration.js';

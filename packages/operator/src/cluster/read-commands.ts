@@ -1,5 +1,5 @@
-import type { PolicyDocument } from '@moult/aws';
-import { listProblems, type MemberSeen } from '@moult/rolling-upgrade';
+import type { PolicyDocument } from '@moult/aws/internal';
+import { listProblems, type MemberSeen } from '@moult/rolling-upgrade/internal';
 import type { AdoptedCluster } from '../adopted/cluster/record.js';
 import { connectAdopted } from '../adopted/connect-adopted.js';
 import { runRecordsOf } from '../adopted/managed-adopted.js';

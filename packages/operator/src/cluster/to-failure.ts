@@ -1,4 +1,4 @@
-import { certificateAdvice } from '@moult/aws';
+import { certificateAdvice } from '@moult/aws/internal';
 import { BuildRefused } from '@moult/image-builder';
 import { CommandFailed, type Reason } from '@moult/service';
 import { z } from 'zod';

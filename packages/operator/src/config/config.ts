@@ -1,5 +1,5 @@
-import { readVia } from '@moult/aws';
-import { settingsSchema } from '@moult/rolling-upgrade';
+import { readVia } from '@moult/aws/internal';
+import { settingsSchema } from '@moult/rolling-upgrade/internal';
 import {
   boundarySchema,
   clientSourceSchema,
@@ -8,7 +8,7 @@ import {
   nodeCountSchema,
   operatorBlock,
   regionSchema,
-} from '@moult/cluster-stack';
+} from '@moult/cluster-stack/internal';
 import { z } from 'zod';
 import { clusterNameSchema } from './cluster-name.js';
 

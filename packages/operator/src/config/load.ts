@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { z } from 'zod';
 import { readTextFile } from '../program/read-text-file.js';
 import { type ClusterDefinition, defineCluster, isClusterDefinition } from './define-cluster.js';

@@ -1,4 +1,4 @@
-import { cleanValue } from '@moult/service';
+import { cleanValue } from '@moult/service/internal';
 import { type Config, configSchema, quorumSizeProblem } from './config.js';
 import { sources } from './sources.js';
 

@@ -14,7 +14,7 @@ import type { ManagedCluster } from '../rollout/managed-cluster.js';
 import { planCluster } from '../rollout/plan.js';
 import { isOngoing } from '../rollout/situation.js';
 import { upgradeCluster } from '../rollout/upgrade.js';
-import type { Plan } from '@moult/rolling-upgrade';
+import type { Plan } from '@moult/rolling-upgrade/internal';
 import { decideAction } from '../rollout/admit-action.js';
 import { versionStep } from '../rollout/version-step.js';
 import { type DefinedCluster, requireAccount } from './context.js';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { ClusterSpec } from '@moult/cluster-stack';
+import type { ClusterSpec } from '@moult/cluster-stack/internal';
 import { consul } from '@moult/consul-probe/service';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import type { ResolvedCluster } from '../definition/resolved.js';

@@ -1,8 +1,8 @@
 import { resolve } from 'node:path';
-import { variable } from '@moult/aws';
-import type { StackExtras } from '@moult/cluster-stack';
+import { variable } from '@moult/aws/internal';
+import type { StackExtras } from '@moult/cluster-stack/internal';
 import type { ServiceImages } from '@moult/image-builder';
-import { hasLeader } from '@moult/rolling-upgrade';
+import { hasLeader } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type ServiceDefinition } from '@moult/service';
 import { hintsFor } from '../adopted/adopted-command-hints.js';
 import type { ServiceEntry } from '../adopted/cluster/services.js';

@@ -1,4 +1,4 @@
-import type { RunPurpose } from '@moult/aws';
+import type { RunPurpose } from '@moult/aws/internal';
 import type { ExitCode } from '@moult/service';
 import { currentRun, runUnderWay } from '../operations/current-run.js';
 import { purposeByIntent } from '../operations/unfinished.js';

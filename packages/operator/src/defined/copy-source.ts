@@ -1,6 +1,6 @@
 import { DescribeVolumesCommand } from '@aws-sdk/client-ec2';
-import { type BackupManifest, tagKeys } from '@moult/aws';
-import type { ImageFacts } from '@moult/report';
+import { type BackupManifest, tagKeys } from '@moult/aws/internal';
+import type { ImageFacts } from '@moult/report/internal';
 import { CommandFailed, requireCapability } from '@moult/service';
 import type { CloudAccess } from '../account/cloud-access.js';
 import { refuseIncompatible } from '../backup/compatibility.js';

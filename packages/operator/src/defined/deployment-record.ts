@@ -1,5 +1,5 @@
 import { PutObjectCommand, GetObjectCommand } from '@aws-sdk/client-s3';
-import { keepUnknownKeys, type ParsedRecord, transfer, tryParseRecord } from '@moult/aws';
+import { keepUnknownKeys, type ParsedRecord, transfer, tryParseRecord } from '@moult/aws/internal';
 import { CommandFailed } from '@moult/service';
 import { z } from 'zod';
 import {

@@ -1,5 +1,5 @@
 import { ModifyVolumeCommand } from '@aws-sdk/client-ec2';
-import type { ClusterDescription } from '@moult/cluster-stack';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { ExitCode } from '@moult/service';
 import { reportOutcome } from '../program/outcome.js';
 import { growFileSystems } from '../provisioned/rollout/grow-file-systems.js';

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
-import { checkDefinition } from '@moult/image-builder';
+import { checkDefinition } from '@moult/image-builder/internal';
 import { CommandFailed } from '@moult/service';
 import { readPin } from '../definition/lock-file.js';
 import type { ResolvedCluster } from '../definition/resolved.js';

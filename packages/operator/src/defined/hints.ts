@@ -1,4 +1,4 @@
-import { variable } from '@moult/aws';
+import { variable } from '@moult/aws/internal';
 import type { Config } from '../config/config.js';
 import { accessKeys, configFlags } from '../config/flags.js';
 import { sources } from '../config/sources.js';

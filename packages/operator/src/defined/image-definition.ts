@@ -1,12 +1,11 @@
 import { posix, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import type { ImageDefinitionInput, ServiceImages } from '@moult/image-builder';
 import {
   checkDefinition,
-  type ImageDefinitionInput,
   type LoadedDefinition,
   type ServiceImageRequest,
-  type ServiceImages,
-} from '@moult/image-builder';
+} from '@moult/image-builder/internal';
 import { invalidDefinition, type Problem } from '../definition/problems.js';
 import {
   type ClusterSource,

@@ -1,7 +1,7 @@
 // @module-tag programs
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ClusterDescription } from '@moult/cluster-stack';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { expect, test } from 'vitest';
 import { recordsOf } from '../provisioned/session/cluster-session.js';
 import { resolved } from '../testing/definitions.js';

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { openObservedCluster } from '../provisioned/rollout/open-run.js';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 import { warnOfMissingDenial } from '../provisioned/stack/role-denial.js';

@@ -1,4 +1,5 @@
-import { consul, consulLoopback } from '@moult/consul-probe/service';
+import { consul } from '@moult/consul-probe/service';
+import { consulLoopback } from '@moult/consul-probe/internal';
 import type { ServiceImages } from '@moult/image-builder';
 import { afterEach, expect, test, vi } from 'vitest';
 import * as connections from '../provisioned/rollout/open-run.js';

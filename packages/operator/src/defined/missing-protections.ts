@@ -1,6 +1,7 @@
-import type { ClusterDescription } from '@moult/cluster-stack';
-import { type ServiceImages, updatesRecord } from '@moult/image-builder';
-import { errorMessage } from '@moult/rolling-upgrade';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import type { ServiceImages } from '@moult/image-builder';
+import { updatesRecord } from '@moult/image-builder/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { openObservedCluster } from '../provisioned/rollout/open-run.js';
 import { type ClusterSession, secretsOf } from '../provisioned/session/cluster-session.js';
 import type { DefinedCluster } from './context.js';

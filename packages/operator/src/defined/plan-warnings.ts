@@ -1,7 +1,7 @@
 import type { EC2Client } from '@aws-sdk/client-ec2';
-import { findInstanceType } from '@moult/aws';
+import { findInstanceType } from '@moult/aws/internal';
 import type { ServiceImages } from '@moult/image-builder';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { isProduction } from '../config/production.js';
 import { readPin } from '../definition/lock-file.js';
 import type { ResolvedCluster } from '../definition/resolved.js';

@@ -1,4 +1,4 @@
-import { clusterInstances } from '@moult/aws';
+import { clusterInstances } from '@moult/aws/internal';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { backUpBeforeChange } from '../backup/backup.js';
 import { warnOfOutdatedBackup } from '../backup/restorable-backups.js';

@@ -1,4 +1,4 @@
-import { retagCluster } from '@moult/aws';
+import { retagCluster } from '@moult/aws/internal';
 import { type ClusterSource, digestOf } from '../definition/resolved.js';
 import {
   clusterId,

@@ -1,4 +1,4 @@
-import type { Selection } from '@moult/rolling-upgrade';
+import type { Selection } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { backUpBeforeChange } from '../backup/backup.js';
 import { readRunningStack } from '../backup/cluster-state.js';

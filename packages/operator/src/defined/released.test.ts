@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { BackupStore } from '@moult/aws';
+import { BackupStore } from '@moult/aws/internal';
 import { describe, expect, test } from 'vitest';
 import { readLockFile } from '../definition/lock-file.js';
 import { recipeDigest } from '../definition/resolved.js';

@@ -1,5 +1,5 @@
 // @module-tag programs
-import type { ClusterDescription } from '@moult/cluster-stack';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { gather, planUpgrade } from '@moult/rolling-upgrade';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { describe, expect, test, vi } from 'vitest';

@@ -1,5 +1,5 @@
-import { readVolumeNodes, removedNode } from '@moult/aws';
-import type { ClusterDescription, StackResize } from '@moult/cluster-stack';
+import { readVolumeNodes, removedNode } from '@moult/aws/internal';
+import type { ClusterDescription, StackResize } from '@moult/cluster-stack/internal';
 import { CommandFailed, type ExitCode, requireCapability } from '@moult/service';
 import { warnOfOutdatedBackup } from '../backup/restorable-backups.js';
 import { backUpBeforeChange } from '../backup/backup.js';

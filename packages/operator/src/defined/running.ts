@@ -1,4 +1,4 @@
-import { clusterInstances, parseVolumeUse, tagKeys, tagOf } from '@moult/aws';
+import { clusterInstances, parseVolumeUse, tagKeys, tagOf } from '@moult/aws/internal';
 import { CommandFailed } from '@moult/service';
 import type { ClusterSource } from '../definition/resolved.js';
 import { clusterId, type ClusterSession, recordsOf } from '../provisioned/session/cluster-session.js';

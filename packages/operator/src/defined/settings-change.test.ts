@@ -1,4 +1,4 @@
-import * as aws from '@moult/aws';
+import * as aws from '@moult/aws/internal';
 import { breakNode } from '@moult/rolling-upgrade/simulator';
 import { expect, test, vi } from 'vitest';
 import type { GateEvent } from '../checks/gate.js';

@@ -1,4 +1,4 @@
-import { errorMessage } from '@moult/rolling-upgrade';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { openSsh } from '../backup/cluster-state.js';
 import { configuredChecks } from '../checks/runner-checks.js';

@@ -1,6 +1,6 @@
-import type { SettingsEntry } from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
-import type { CheckPoint, RunEnd } from '@moult/rolling-upgrade';
+import type { SettingsEntry } from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import type { CheckPoint, RunEnd } from '@moult/rolling-upgrade/internal';
 import type { Gate, GateEvent } from '../checks/gate.js';
 import { type GateContext, passGate } from '../checks/pass-gates.js';
 import { digestOf } from '../definition/resolved.js';

@@ -1,5 +1,5 @@
-import type { ClusterDescription } from '@moult/cluster-stack';
-import { errorMessage, type StateAtRisk } from '@moult/rolling-upgrade';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import { errorMessage, type StateAtRisk } from '@moult/rolling-upgrade/internal';
 import { type ClusterSettingsSupport, CommandFailed, poll, type Reason } from '@moult/service';
 import { readRunningStack } from '../backup/cluster-state.js';
 import { approvalName } from '../checks/approval.js';

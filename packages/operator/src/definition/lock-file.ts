@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { keepUnknownKeys } from '@moult/aws';
+import { keepUnknownKeys } from '@moult/aws/internal';
 import { z } from 'zod';
 import { recipeDigest, type ResolvedCluster } from './resolved.js';
 import { parseJsonFile, readJsonFile, writeJsonFile } from './stored-json.js';

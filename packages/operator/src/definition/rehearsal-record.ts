@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import { digestOf, imageIdentity, type ResolvedCluster, resolvedSchema } from './resolved.js';
 import { readJsonFile, writeJsonFile } from './stored-json.js';
-import { ignoreFolder } from '@moult/aws';
+import { ignoreFolder } from '@moult/aws/internal';
 
 /** The cluster before or after a rehearsed change. */
 interface RehearsedSide {

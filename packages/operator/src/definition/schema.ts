@@ -1,4 +1,4 @@
-import { boundarySchema, clientSourceSchema } from '@moult/cluster-stack';
+import { boundarySchema, clientSourceSchema } from '@moult/cluster-stack/internal';
 import { z } from 'zod';
 import { clusterNameSchema } from '../config/cluster-name.js';
 import type { CheckOptions, ClusterDefinition } from '../config/define-cluster.js';

@@ -1,7 +1,7 @@
 import { mkdir, rename, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { type ParsedRecord, tryParseRecord } from '@moult/aws';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { type ParsedRecord, tryParseRecord } from '@moult/aws/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import type { z } from 'zod';
 import { readTextFile } from '../program/read-text-file.js';

@@ -1,4 +1,4 @@
-import type { MemberProblem, ProblemKind } from '@moult/rolling-upgrade';
+import type { MemberProblem, ProblemKind } from '@moult/rolling-upgrade/internal';
 import { breakNode } from '@moult/rolling-upgrade/simulator';
 import { describe, expect, test, vi } from 'vitest';
 import { hintsFor } from '../adopted/adopted-command-hints.js';

@@ -1,4 +1,4 @@
-import type { MemberProblem } from '@moult/rolling-upgrade';
+import type { MemberProblem } from '@moult/rolling-upgrade/internal';
 import { type LogSignature, redactLog, type UnitDiagnostics } from '@moult/service';
 import type { UnitEvidence } from './unit-evidence.js';
 

@@ -1,6 +1,6 @@
 import { consul } from '@moult/consul-probe/service';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
-import type { ServiceSeen } from '@moult/rolling-upgrade';
+import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection } from '@moult/service';
 import { expect, test } from 'vitest';
 import { observeUntilHealthy } from '../rollout/observe-until-healthy.js';

@@ -1,4 +1,4 @@
-import type { MemberProblem, MemberSeen, ServiceSeen } from '@moult/rolling-upgrade';
+import type { MemberProblem, MemberSeen, ServiceSeen } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection, ServiceDefinition, UnitDiagnostics } from '@moult/service';
 import { addSystemErrors, classifyEvidence, findUnfinishedStart } from './classify-evidence.js';
 import { readUnitEvidence } from './unit-evidence.js';

@@ -4,7 +4,7 @@ import {
   type MemberProblem,
   type Observation,
   scarceDisks,
-} from '@moult/rolling-upgrade';
+} from '@moult/rolling-upgrade/internal';
 import { type CommandHints, nameSetting } from '../render/command-hints.js';
 import { shellWord } from '../render/shell-word.js';
 

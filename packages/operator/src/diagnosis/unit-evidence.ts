@@ -1,4 +1,4 @@
-import { dataPath } from '@moult/aws';
+import { dataPath } from '@moult/aws/internal';
 import type { ClusterConnection, UnitDiagnostics } from '@moult/service';
 import { z } from 'zod';
 

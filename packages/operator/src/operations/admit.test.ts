@@ -1,4 +1,4 @@
-import type { RestoreEntry, RunRecord } from '@moult/aws';
+import type { RestoreEntry, RunRecord } from '@moult/aws/internal';
 import { expect, test } from 'vitest';
 import { admissionTable, findBlocker, operationKinds } from './admit.js';
 import { chooseStep } from './next-step.js';

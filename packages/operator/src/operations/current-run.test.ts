@@ -1,5 +1,5 @@
-import type { CurrentRun, RunRecord } from '@moult/aws';
-import { type Entry, type Journal, nothingYet, replay } from '@moult/rolling-upgrade';
+import type { CurrentRun, RunRecord } from '@moult/aws/internal';
+import { type Entry, type Journal, nothingYet, replay } from '@moult/rolling-upgrade/internal';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
 import { MemoryObjects } from '../testing/memory-objects.js';

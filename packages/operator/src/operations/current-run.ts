@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import { S3Journal } from '@moult/aws';
 import {
   type Clients,
   type CurrentRun,
@@ -6,8 +7,7 @@ import {
   processLives,
   type RunRecord,
   S3CurrentRun,
-  S3Journal,
-} from '@moult/aws';
+} from '@moult/aws/internal';
 import {
   type Entry,
   type Journal,
@@ -15,7 +15,7 @@ import {
   type Plan,
   type Progress,
   replay,
-} from '@moult/rolling-upgrade';
+} from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { hasDiedHere } from '../account/stale-lease.js';
 import type { CommandHints } from '../render/command-hints.js';

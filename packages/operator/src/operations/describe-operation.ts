@@ -1,5 +1,5 @@
-import type { RestoreEntry, RunRecord } from '@moult/aws';
-import { describeIntent } from '@moult/report';
+import type { RestoreEntry, RunRecord } from '@moult/aws/internal';
+import { describeIntent } from '@moult/report/internal';
 import { CommandFailed, type Reason } from '@moult/service';
 import type { CommandHints } from '../render/command-hints.js';
 import { describeUnfinished } from './finalization-record.js';

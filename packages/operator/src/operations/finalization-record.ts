@@ -1,4 +1,4 @@
-import { type FinalizationEntry, type FinalizationHistory, S3FinalizationJournal } from '@moult/aws';
+import { type FinalizationEntry, type FinalizationHistory, S3FinalizationJournal } from '@moult/aws/internal';
 import type { RunRecords } from './current-run.js';
 
 /** Reads a cluster's finalizations. */

@@ -1,4 +1,4 @@
-import type { FinalizationEntry, RestoreEntry, RunRecord } from '@moult/aws';
+import type { FinalizationEntry, RestoreEntry, RunRecord } from '@moult/aws/internal';
 import type { SettingsChange } from './settings-record.js';
 
 /** A run that has begun and not finished. */

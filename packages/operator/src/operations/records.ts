@@ -1,5 +1,5 @@
 import { PutObjectCommand } from '@aws-sdk/client-s3';
-import { parseRecord } from '@moult/aws';
+import { parseRecord } from '@moult/aws/internal';
 import { z } from 'zod';
 import { readObject } from '../account/read-object.js';
 import type { RunRecords } from './current-run.js';

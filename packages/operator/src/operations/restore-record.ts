@@ -1,4 +1,4 @@
-import { type RestoreEntry, S3RestoreJournal } from '@moult/aws';
+import { type RestoreEntry, S3RestoreJournal } from '@moult/aws/internal';
 import type { RunRecords } from './current-run.js';
 
 /** Reads the last entry of a restore that has not ended, or null. */

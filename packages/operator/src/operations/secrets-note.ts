@@ -1,4 +1,4 @@
-import { keepUnknownKeys, type ParsedRecord, parseRecord } from '@moult/aws';
+import { keepUnknownKeys, type ParsedRecord, parseRecord } from '@moult/aws/internal';
 import type { ServiceDefinition } from '@moult/service';
 import { PutObjectCommand } from '@aws-sdk/client-s3';
 import { z } from 'zod';

@@ -1,4 +1,4 @@
-import { S3SettingsJournal, type SettingsEntry } from '@moult/aws';
+import { S3SettingsJournal, type SettingsEntry } from '@moult/aws/internal';
 import { currentRun, type RunRecords } from './current-run.js';
 
 /** A change of cluster settings that has begun and not finished. */

@@ -1,5 +1,5 @@
-import type { RunPurpose, RunRecord } from '@moult/aws';
-import type { Progress } from '@moult/rolling-upgrade';
+import type { RunPurpose, RunRecord } from '@moult/aws/internal';
+import type { Progress } from '@moult/rolling-upgrade/internal';
 import type { ServiceDefinition } from '@moult/service';
 import { memoize } from '../program/memoize.js';
 import { operationKinds } from './admit.js';

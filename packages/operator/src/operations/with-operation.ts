@@ -1,5 +1,5 @@
-import { type CurrentRun, S3CurrentRun } from '@moult/aws';
-import type { Lease } from '@moult/rolling-upgrade';
+import { type CurrentRun, S3CurrentRun } from '@moult/aws/internal';
+import type { Lease } from '@moult/rolling-upgrade/internal';
 import { type HeldLease, withLease } from '../account/held-lease.js';
 import type { Interrupts } from '../program/interrupts.js';
 import { runnerClock } from '../program/runner-clock.js';

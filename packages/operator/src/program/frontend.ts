@@ -1,4 +1,4 @@
-import type { RunEvent } from '@moult/rolling-upgrade';
+import type { RunEvent } from '@moult/rolling-upgrade/internal';
 import type { OutputSummary } from './command-output.js';
 import { type Terminal, terminalOf } from './confirm.js';
 import { type Interrupts, onSignals } from './interrupts.js';

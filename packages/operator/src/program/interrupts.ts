@@ -1,5 +1,5 @@
-import { oncePerWish, onStopSignals } from '@moult/aws';
-import type { StopSignal } from '@moult/rolling-upgrade';
+import { oncePerWish, onStopSignals } from '@moult/aws/internal';
+import type { StopSignal } from '@moult/rolling-upgrade/internal';
 
 /** The operator's stop requests: the first stops at the next safe point, the second immediately. */
 export interface Interrupts extends Disposable {

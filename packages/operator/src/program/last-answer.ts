@@ -1,4 +1,4 @@
-import { DeadlinePassed, poll, type PollOptions } from '@moult/aws';
+import { DeadlinePassed, poll, type PollOptions } from '@moult/aws/internal';
 
 /**
  * Polls until a result is sufficient. At the deadline, returns the last result or throws the last error. An error for which `isFatal` is true ends the

@@ -1,4 +1,4 @@
-import type { PolicyDocument } from '@moult/aws';
+import type { PolicyDocument } from '@moult/aws/internal';
 import { CommandFailed } from '@moult/service';
 
 /**

@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
-import { decodeText } from '@moult/service';
+import { decodeText } from '@moult/service/internal';
 
 /** Reads a user's text file, whichever editor or shell encoded it. Rejects with the system's error, or early if the file exceeds `maxMiB`. */
 export async function readTextFile(path: string, maxMiB: number): Promise<string> {

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Clock } from '@moult/rolling-upgrade';
+import type { Clock } from '@moult/rolling-upgrade/internal';
 
 /**
  * A clock in milliseconds since the epoch that counts system sleep and never goes backwards. If the wall clock is set back, this one stands still until

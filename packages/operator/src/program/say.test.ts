@@ -1,4 +1,4 @@
-import type { RunEvent } from '@moult/rolling-upgrade';
+import type { RunEvent } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
 import { adoptedTarget } from '../adopted/adopted-target.js';
 import { assignCluster } from '../rollout/admit-action.js';

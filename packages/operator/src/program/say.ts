@@ -1,5 +1,5 @@
-import { spelledOut, terminalLine } from '@moult/image-builder';
-import type { RunEvent } from '@moult/rolling-upgrade';
+import { spelledOut, terminalLine } from '@moult/image-builder/internal';
+import type { RunEvent } from '@moult/rolling-upgrade/internal';
 import type { OutputSummary } from './command-output.js';
 import { type Screen, ShortOutput } from './short-output.js';
 

@@ -1,8 +1,8 @@
 import { appendFileSync, mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { ignoreFolder } from '@moult/aws';
-import { terminalLine } from '@moult/image-builder';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { ignoreFolder } from '@moult/aws/internal';
+import { terminalLine } from '@moult/image-builder/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 
 /** Where the short output is printed. `columns` is absent if it is not a terminal. */
 export interface Screen {

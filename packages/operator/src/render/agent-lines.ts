@@ -1,4 +1,4 @@
-import { type AgentSeen, formatNames, type ServiceSeen } from '@moult/rolling-upgrade';
+import { type AgentSeen, formatNames, type ServiceSeen } from '@moult/rolling-upgrade/internal';
 
 /** The field of `status --json` and `plan --json` about client agents. It is absent if the service has none, or no member answers. */
 export interface AgentStatus {

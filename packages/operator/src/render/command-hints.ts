@@ -1,4 +1,4 @@
-import { packageCommand } from '@moult/aws';
+import { packageCommand } from '@moult/aws/internal';
 import type { Config } from '../config/config.js';
 import { sources } from '../config/sources.js';
 import { shellWord } from './shell-word.js';

@@ -1,4 +1,4 @@
-import { type DataRepair, type Observation, spanText } from '@moult/rolling-upgrade';
+import { type DataRepair, type Observation, spanText } from '@moult/rolling-upgrade/internal';
 import type { CommandHints } from './command-hints.js';
 import { shellWord } from './shell-word.js';
 

@@ -5,7 +5,7 @@ import {
   haltCause,
   type PendingUndo,
   type RunEnd,
-} from '@moult/rolling-upgrade';
+} from '@moult/rolling-upgrade/internal';
 import { approvalName } from '../checks/approval.js';
 import { reasonPlaceholder, type CommandHints } from './command-hints.js';
 import { renameRolesInMessage, type RoleNames } from './role-names.js';

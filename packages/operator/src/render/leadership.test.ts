@@ -1,4 +1,4 @@
-import type { MemberSeen, ServiceSeen } from '@moult/rolling-upgrade';
+import type { MemberSeen, ServiceSeen } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
 import { leadershipLine, leadershipOf } from './leadership.js';
 

@@ -1,4 +1,4 @@
-import type { ServiceSeen } from '@moult/rolling-upgrade';
+import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
 
 /** The leader, term and number of healthy voters, as shown during a rollout. */
 export interface Leadership {

@@ -1,4 +1,4 @@
-import type { Plan } from '@moult/rolling-upgrade';
+import type { Plan } from '@moult/rolling-upgrade/internal';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
 import { idleLines, planLines } from './plan-lines.js';

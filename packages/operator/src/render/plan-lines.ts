@@ -1,13 +1,13 @@
-import { terminalLine } from '@moult/image-builder';
+import { terminalLine } from '@moult/image-builder/internal';
+import { printPlan } from '@moult/rolling-upgrade';
 import {
   hasLeader,
   isDescribed,
   isUnproved,
   type Observation,
   type Plan,
-  printPlan,
   spanText,
-} from '@moult/rolling-upgrade';
+} from '@moult/rolling-upgrade/internal';
 import { renameRoles, type RoleNames } from './role-names.js';
 
 /** The names that a stored plan lacks. */

@@ -1,4 +1,4 @@
-import { type RunEnd, type RunEvent } from '@moult/rolling-upgrade';
+import type { RunEnd, RunEvent } from '@moult/rolling-upgrade/internal';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { describe, expect, test } from 'vitest';
 import { describeRunEnd } from './describe-run-end.js';

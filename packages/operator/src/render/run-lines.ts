@@ -7,7 +7,7 @@ import {
   type Subject,
   type Verdict,
   nodeOfSubject,
-} from '@moult/rolling-upgrade';
+} from '@moult/rolling-upgrade/internal';
 import { type Leadership, leadershipLine, leadershipOf } from './leadership.js';
 
 /** The renderer's state, used to print each line once and to time the steps. */

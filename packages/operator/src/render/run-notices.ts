@@ -9,7 +9,7 @@ import {
   type Progress,
   type RunEvent,
   spanText,
-} from '@moult/rolling-upgrade';
+} from '@moult/rolling-upgrade/internal';
 import { type CommandHints, reasonPlaceholder } from './command-hints.js';
 
 type Looked = Extract<RunEvent, { readonly kind: 'looked' }>;

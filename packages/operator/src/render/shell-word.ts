@@ -1,4 +1,4 @@
-import { quoted } from '@moult/aws';
+import { quoted } from '@moult/aws/internal';
 
 /** Quotes one word for a shell. Use it in every printed command that users may paste. */
 export function shellWord(text: string): string {

@@ -1,4 +1,4 @@
-import type { Plan, RunEvent } from '@moult/rolling-upgrade';
+import type { Plan, RunEvent } from '@moult/rolling-upgrade/internal';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
 import { renameRoles, renameRolesInMessage } from './role-names.js';

@@ -8,7 +8,7 @@ import {
   type ServiceSeen,
   spanText,
   type StepName,
-} from '@moult/rolling-upgrade';
+} from '@moult/rolling-upgrade/internal';
 import { leadershipOf } from './leadership.js';
 import { renameRoles, renameRolesInMessage, type RoleNames } from './role-names.js';
 import { clock } from './run-lines.js';

@@ -1,4 +1,4 @@
-import { readVia, type SshTarget } from '@moult/aws';
+import { readVia, type SshTarget } from '@moult/aws/internal';
 import type { Config } from '../config/config.js';
 import type { CommandHints } from './command-hints.js';
 import { shellWord } from './shell-word.js';

@@ -1,4 +1,4 @@
-import type { TerraformChange } from '@moult/report';
+import type { TerraformChange } from '@moult/report/internal';
 
 /**
  * Adds the changes of an applied plan to those of earlier plans. Reads, no-ops and moves within the state change no resource and are

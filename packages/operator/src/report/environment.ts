@@ -1,5 +1,5 @@
 import { cpus, release, totalmem, type } from 'node:os';
-import type { Environment } from '@moult/report';
+import type { Environment } from '@moult/report/internal';
 
 /** The environment of a run on a real cluster, which has no simulated faults. */
 export function runEnvironment(

@@ -1,5 +1,5 @@
 import type { DescribeImagesCommand, EC2Client } from '@aws-sdk/client-ec2';
-import { tagList } from '@moult/image-builder';
+import { tagList } from '@moult/image-builder/internal';
 import { expect, test } from 'vitest';
 import { imageFacts, sourceFacts } from './image-facts.js';
 

@@ -1,6 +1,6 @@
 import { DescribeImagesCommand, type EC2Client } from '@aws-sdk/client-ec2';
-import { listImages } from '@moult/image-builder';
-import type { ImageFacts, SourceFacts } from '@moult/report';
+import { listImages } from '@moult/image-builder/internal';
+import type { ImageFacts, SourceFacts } from '@moult/report/internal';
 
 /** Reads an image's facts from its tags; null if the id is not that of a Moult image. Rejects with EC2's error. */
 export async function imageFacts(ec2: EC2Client, imageId: string): Promise<ImageFacts | null> {

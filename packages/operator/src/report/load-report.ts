@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
-import { observedSchema, type ParsedReport, parseReport } from '@moult/report';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { parseReport } from '@moult/report';
+import { observedSchema, type ParsedReport } from '@moult/report/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { readTextFile } from '../program/read-text-file.js';
 
 /** Size limit of a report (MiB); enough for a day of traffic. */

@@ -1,5 +1,11 @@
-import type { NodeSeen } from '@moult/report';
-import { type KnownRoot, type NodeSpec, type Observation, type Plan, rootOf } from '@moult/rolling-upgrade';
+import type { NodeSeen } from '@moult/report/internal';
+import {
+  type KnownRoot,
+  type NodeSpec,
+  type Observation,
+  type Plan,
+  rootOf,
+} from '@moult/rolling-upgrade/internal';
 
 /** Observed nodes by name. A missing node was not observed. */
 export type NodesSeen = ReadonlyMap<string, NodeSeen>;

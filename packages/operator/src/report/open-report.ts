@@ -1,8 +1,9 @@
 import { writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { terminalLine } from '@moult/image-builder';
-import { differences, diffHtml, diffReports, diffText, renderHtml, type RunReport } from '@moult/report';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { terminalLine } from '@moult/image-builder/internal';
+import { diffReports, renderHtml } from '@moult/report';
+import { differences, diffHtml, diffText, type RunReport } from '@moult/report/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { openInBrowser } from '../program/open-in-browser.js';
 import { printText, recordResult } from '../program/say.js';

@@ -1,4 +1,4 @@
-import type { ImageFacts, RunReport, TerraformChange, TestWrites } from '@moult/report';
+import type { ImageFacts, RunReport, TerraformChange, TestWrites } from '@moult/report/internal';
 import type { NodesSeen } from './nodes-seen.js';
 import { loadReport } from './load-report.js';
 

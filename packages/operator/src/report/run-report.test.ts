@@ -1,4 +1,5 @@
-import { parseReport, printReport, renderHtml } from '@moult/report';
+import { parseReport, renderHtml } from '@moult/report';
+import { printReport } from '@moult/report/internal';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
 import { nodesPlanned, nodesSeen } from './nodes-seen.js';

@@ -1,5 +1,6 @@
-import { type ReportParts, reportOf, type RunReport, type TerraformChange } from '@moult/report';
-import type { Entry, Plan } from '@moult/rolling-upgrade';
+import { reportOf } from '@moult/report';
+import type { ReportParts, RunReport, TerraformChange } from '@moult/report/internal';
+import type { Entry, Plan } from '@moult/rolling-upgrade/internal';
 import { nodesPlanned, type NodesSeen } from './nodes-seen.js';
 
 /** How the command of a run ended: with an exit code or an error message. */

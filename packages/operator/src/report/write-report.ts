@@ -1,25 +1,25 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { EC2Client } from '@aws-sdk/client-ec2';
-import type { RunRecord } from '@moult/aws';
+import type { RunRecord } from '@moult/aws/internal';
+import { renderHtml } from '@moult/report';
 import {
   type Environment,
   type ImageFacts,
   printReport,
-  renderHtml,
   type RunReport,
   type TerraformChange,
   type TestWrites,
-} from '@moult/report';
+} from '@moult/report/internal';
+import { knownRoots } from '@moult/rolling-upgrade';
 import {
   errorMessage,
   type Journal,
-  knownRoots,
   nothingYet,
   type Observation,
   type Plan,
   replay,
-} from '@moult/rolling-upgrade';
+} from '@moult/rolling-upgrade/internal';
 import { withAppliedChanges } from './applied-changes.js';
 import { imageFacts } from './image-facts.js';
 import { imagesSeen, nodesSeen } from './nodes-seen.js';

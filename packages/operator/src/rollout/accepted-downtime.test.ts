@@ -1,4 +1,4 @@
-import { nothingYet } from '@moult/rolling-upgrade';
+import { nothingYet } from '@moult/rolling-upgrade/internal';
 import { Scenario, simRules } from '@moult/rolling-upgrade/simulator';
 import { expect, test, vi } from 'vitest';
 import { SimulatedOperator } from '../testing/simulated-operator.js';

@@ -1,4 +1,4 @@
-import { describeDowntime, type Downtime, type ServiceSeen } from '@moult/rolling-upgrade';
+import { describeDowntime, type Downtime, type ServiceSeen } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import type { RolloutRequest } from './managed-cluster.js';
 

@@ -1,4 +1,4 @@
-import { defaultSettings, type PlanRequest, type Settings } from '@moult/rolling-upgrade';
+import { defaultSettings, type PlanRequest, type Settings } from '@moult/rolling-upgrade/internal';
 
 type Target = Pick<PlanRequest, 'nodeTargets' | 'release'>;
 

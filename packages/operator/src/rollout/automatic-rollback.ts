@@ -1,4 +1,4 @@
-import type { RunEnd } from '@moult/rolling-upgrade';
+import type { RunEnd } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { currentRun } from '../operations/current-run.js';
 import { reportOutcome } from '../program/outcome.js';

@@ -1,4 +1,4 @@
-import type { Lifetime } from '@moult/cluster-stack';
+import type { Lifetime } from '@moult/cluster-stack/internal';
 import type { ServiceDefinition } from '@moult/service';
 
 /** What decides whether a backup precedes a change. */

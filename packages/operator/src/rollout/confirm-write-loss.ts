@@ -1,4 +1,4 @@
-import type { Plan } from '@moult/rolling-upgrade';
+import type { Plan } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 
 /** A yes/no confirmation prompt. */

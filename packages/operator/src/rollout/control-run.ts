@@ -1,6 +1,6 @@
-import type { RunRecord } from '@moult/aws';
+import type { RunRecord } from '@moult/aws/internal';
+import { ask } from '@moult/rolling-upgrade';
 import {
-  ask,
   type Ask,
   type DeadlineRequest,
   type Deadlines,
@@ -10,7 +10,7 @@ import {
   type Journal,
   type MemberTimeoutRequest,
   spanText,
-} from '@moult/rolling-upgrade';
+} from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { runnerClock } from '../program/runner-clock.js';
 import { journalOf, runToResume } from '../operations/current-run.js';

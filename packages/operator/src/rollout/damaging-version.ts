@@ -1,4 +1,4 @@
-import type { Observation, Plan } from '@moult/rolling-upgrade';
+import type { Observation, Plan } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type ServiceDefinition } from '@moult/service';
 import { runningVersions } from './finalization-state.js';
 import type { PlannedRollout } from './managed-cluster.js';

@@ -1,20 +1,16 @@
-import type { TestWrites } from '@moult/report';
+import type { TestWrites } from '@moult/report/internal';
+import { ask, type Check, type Ports, run, type ServiceRules } from '@moult/rolling-upgrade';
 import {
-  ask,
-  type Check,
   errorMessage,
   findMemberMs,
   type Journal,
   maxRaisedMemberMs,
   nothingYet,
   type Plan,
-  type Ports,
   type Progress,
   replay,
-  run,
   type RunEnd,
-  type ServiceRules,
-} from '@moult/rolling-upgrade';
+} from '@moult/rolling-upgrade/internal';
 import type { ServiceDefinition } from '@moult/service';
 import { waitForStaleLease } from '../account/stale-lease.js';
 import { configuredChecks } from '../checks/runner-checks.js';

@@ -1,4 +1,4 @@
-import type { Plan } from '@moult/rolling-upgrade';
+import type { Plan } from '@moult/rolling-upgrade/internal';
 
 /**
  * EC2's time per node, excluding the bake time (ms): about 20 s to boot, 1 to 4 s each to attach and detach, and about 20 s for a new root

@@ -1,4 +1,4 @@
-import type { ServiceSeen } from '@moult/rolling-upgrade';
+import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
 import type { Finalization, PendingFinalization } from '@moult/service';
 import { runUnderWay } from '../operations/current-run.js';
 import {

@@ -1,4 +1,5 @@
-import { listRuns, S3FinalizationJournal, S3Lease } from '@moult/aws';
+import { S3Lease } from '@moult/aws';
+import { listRuns, S3FinalizationJournal } from '@moult/aws/internal';
 import { done } from '@moult/rolling-upgrade';
 import { expect, test } from 'vitest';
 import { adoptedTarget } from '../adopted/adopted-target.js';

@@ -1,11 +1,11 @@
-import { type FinalizationEntry, S3FinalizationJournal } from '@moult/aws';
+import { type FinalizationEntry, S3FinalizationJournal } from '@moult/aws/internal';
 import {
   describeProblems,
   errorMessage,
   listProblems,
   type Outcome,
   type ServiceSeen,
-} from '@moult/rolling-upgrade';
+} from '@moult/rolling-upgrade/internal';
 import {
   CommandFailed,
   type ExitCode,

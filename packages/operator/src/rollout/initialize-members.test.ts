@@ -1,4 +1,4 @@
-import type { RunEnd } from '@moult/rolling-upgrade';
+import type { RunEnd } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
 import { withInitialization } from './initialize-members.js';
 

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { errorMessage, type RunEnd } from '@moult/rolling-upgrade';
+import { errorMessage, type RunEnd } from '@moult/rolling-upgrade/internal';
 
 /** The time between two attempts (ms). */
 const retryMs = 500;

@@ -1,4 +1,4 @@
-import { type Entry, parseEntry } from '@moult/rolling-upgrade';
+import { type Entry, parseEntry } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
 import { printEntries } from './journal.js';
 

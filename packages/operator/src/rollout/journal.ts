@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { listRuns, S3SettingsJournal, type SettingsEntry } from '@moult/aws';
-import { spelledOut, terminalLine } from '@moult/image-builder';
-import { type Deadlines, type Entry, type Journal, spanText } from '@moult/rolling-upgrade';
+import { listRuns, S3SettingsJournal, type SettingsEntry } from '@moult/aws/internal';
+import { spelledOut, terminalLine } from '@moult/image-builder/internal';
+import { type Deadlines, type Entry, type Journal, spanText } from '@moult/rolling-upgrade/internal';
 import type { Interrupts } from '../program/interrupts.js';
 import { printText } from '../program/say.js';
 import type { CommandHints } from '../render/command-hints.js';

@@ -2,8 +2,8 @@ import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
-import { ignoreFolder } from '@moult/aws';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { ignoreFolder } from '@moult/aws/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { shellWord } from '../render/shell-word.js';
 import { namesIn } from './local-snapshots.js';
 

@@ -1,7 +1,7 @@
 import { readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { readKeyLocation } from '@moult/member-probe';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { readKeyLocation } from '@moult/member-probe/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { shellWord } from '../render/shell-word.js';
 
 /** A snapshot of a service's data on the operator's machine. It holds all data, including tokens. */

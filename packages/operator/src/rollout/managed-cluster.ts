@@ -1,4 +1,5 @@
-import type { RunRecord } from '@moult/aws';
+import type { RunRecord } from '@moult/aws/internal';
+import type { Ports } from '@moult/rolling-upgrade';
 import type {
   Clock,
   Intent,
@@ -6,13 +7,12 @@ import type {
   Plan,
   PlannedCheck,
   PlanRequest,
-  Ports,
   Refusal,
   RunEnd,
   RunEvent,
   Selection,
   ServiceSeen,
-} from '@moult/rolling-upgrade';
+} from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection, ExitCode, Finalization, KeyValueClient, MarkerWrites } from '@moult/service';
 import type { CheckSetup } from '../checks/runner-checks.js';
 import type { Interrupts } from '../program/interrupts.js';

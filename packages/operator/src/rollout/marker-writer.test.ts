@@ -1,4 +1,4 @@
-import type { RunEvent } from '@moult/rolling-upgrade';
+import type { RunEvent } from '@moult/rolling-upgrade/internal';
 import { afterEach, expect, test, vi } from 'vitest';
 import { MarkerWriter } from './marker-writer.js';
 

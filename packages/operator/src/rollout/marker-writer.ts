@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { nodeOfSubject, type RunEvent } from '@moult/rolling-upgrade';
+import { nodeOfSubject, type RunEvent } from '@moult/rolling-upgrade/internal';
 import type { MarkerWrites, RequestLimits } from '@moult/service';
 
 /** A command that takes longer than this (ms), without its round trips, is too expensive to run twice per second. */

@@ -1,5 +1,6 @@
 import { tmpdir } from 'node:os';
-import type { ServiceDriver, ServiceSeen } from '@moult/rolling-upgrade';
+import type { ServiceDriver } from '@moult/rolling-upgrade';
+import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
 import { type ClusterConnection, requireCapability, type ServiceDefinition } from '@moult/service';
 
 /** An observation of no members, for rules that are needed before any member responds. */

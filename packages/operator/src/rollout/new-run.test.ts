@@ -1,4 +1,4 @@
-import type { Entry } from '@moult/rolling-upgrade';
+import type { Entry } from '@moult/rolling-upgrade/internal';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
 import { recordedSession } from '../testing/recorded-session.js';

@@ -1,5 +1,5 @@
-import type { RunRecord } from '@moult/aws';
-import type { Halt } from '@moult/rolling-upgrade';
+import type { RunRecord } from '@moult/aws/internal';
+import type { Halt } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
 import { commandHints } from '../render/command-hints.js';
 import { decideOn } from '../testing/decide-on.js';

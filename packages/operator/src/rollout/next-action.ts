@@ -1,4 +1,4 @@
-import type { RunRecord } from '@moult/aws';
+import type { RunRecord } from '@moult/aws/internal';
 import { describeRun } from '../operations/describe-operation.js';
 import { recoveryCommand, type RecoveryContext, keepsVersion } from './recovery-command.js';
 import { refused, type RefusedAction } from './refused-action.js';

@@ -1,5 +1,5 @@
-import { memberDeadlineMs } from '@moult/member-probe';
-import type { LookPorts, Observation } from '@moult/rolling-upgrade';
+import { memberDeadlineMs } from '@moult/member-probe/internal';
+import type { LookPorts, Observation } from '@moult/rolling-upgrade/internal';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { beforeEach, expect, test } from 'vitest';
 import { DeadlineExtension, observeUntilHealthy } from './observe-until-healthy.js';

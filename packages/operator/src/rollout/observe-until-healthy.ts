@@ -1,10 +1,5 @@
-import {
-  gather,
-  type LookPorts,
-  type Observation,
-  type Release,
-  type ServiceSeen,
-} from '@moult/rolling-upgrade';
+import { gather } from '@moult/rolling-upgrade';
+import type { LookPorts, Observation, Release, ServiceSeen } from '@moult/rolling-upgrade/internal';
 
 /**
  * How often a cluster is observed before a member counts as unhealthy. On a busy host, an SSH login can outlast one observation and a

@@ -1,4 +1,4 @@
-import type { Observation, Plan } from '@moult/rolling-upgrade';
+import type { Observation, Plan } from '@moult/rolling-upgrade/internal';
 import { findImageBefore, type PlanNames } from '../render/plan-lines.js';
 import { readSystem } from '../report/image-facts.js';
 import type { Deployment } from './managed-cluster.js';

@@ -1,5 +1,5 @@
 import { Scenario, simRules } from '@moult/rolling-upgrade/simulator';
-import { defaultSettings, nothingYet } from '@moult/rolling-upgrade';
+import { defaultSettings, nothingYet } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
 import type { RolloutRequest, Target } from './managed-cluster.js';
 import { planRollout } from './plan-rollout.js';

@@ -1,16 +1,14 @@
+import { describeRefusal, guardLeft, planUpgrade } from '@moult/rolling-upgrade';
 import {
   defaultSettings,
-  describeRefusal,
-  guardLeft,
   listDowntime,
   listOutlasted,
   minBakeMsOf,
   type Observation,
   type PlanRequest,
-  planUpgrade,
   type Release,
   type StateAtRisk,
-} from '@moult/rolling-upgrade';
+} from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { listAcceptedDowntime, refuseDowntime, refuseUnknownDowntime } from './accepted-downtime.js';
 import { adaptToService } from './adapt-to-service.js';

@@ -1,4 +1,4 @@
-import type { KeptSnapshot } from '@moult/aws';
+import type { KeptSnapshot } from '@moult/aws/internal';
 
 /** Returns the expired snapshots, except those of an unfinished run, which may stay paused beyond their expiry. Pure. */
 export function prunableSnapshots(

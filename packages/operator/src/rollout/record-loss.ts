@@ -1,4 +1,4 @@
-import type { ServiceSeen } from '@moult/rolling-upgrade';
+import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
 import type { RunRecords } from '../operations/current-run.js';
 import { recordSettingsEvent } from '../operations/settings-record.js';
 import { cautionLine } from '../render/plan-lines.js';

@@ -1,5 +1,5 @@
-import type { RunRecord } from '@moult/aws';
-import type { Diagnosis, Progress, Refusal, RunEnd } from '@moult/rolling-upgrade';
+import type { RunRecord } from '@moult/aws/internal';
+import type { Diagnosis, Progress, Refusal, RunEnd } from '@moult/rolling-upgrade/internal';
 import type { CommandHints } from '../render/command-hints.js';
 
 /** The release of the current command, and how commands are printed. */

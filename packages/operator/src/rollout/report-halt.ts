@@ -1,5 +1,5 @@
-import type { RunRecord } from '@moult/aws';
-import type { Entry, Halt, Plan, RunEnd } from '@moult/rolling-upgrade';
+import type { RunRecord } from '@moult/aws/internal';
+import type { Entry, Halt, Plan, RunEnd } from '@moult/rolling-upgrade/internal';
 import { describeCauses } from '../diagnosis/remedies.js';
 import { entriesOf } from '../operations/current-run.js';
 import { type Outcome, reportOutcome } from '../program/outcome.js';

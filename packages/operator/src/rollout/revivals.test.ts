@@ -1,4 +1,4 @@
-import type { ServiceSeen } from '@moult/rolling-upgrade';
+import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
 import { breakNode } from '@moult/rolling-upgrade/simulator';
 import { expect, test, vi } from 'vitest';
 import * as connections from '../provisioned/engine/open-cluster.js';

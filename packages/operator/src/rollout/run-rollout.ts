@@ -1,12 +1,7 @@
-import type { RunRecord } from '@moult/aws';
-import { describeIntent, type TestWrites } from '@moult/report';
-import {
-  countNodesAfter,
-  diagnose,
-  errorMessage,
-  type Observation,
-  type RunEnd,
-} from '@moult/rolling-upgrade';
+import type { RunRecord } from '@moult/aws/internal';
+import { describeIntent, type TestWrites } from '@moult/report/internal';
+import { countNodesAfter, diagnose } from '@moult/rolling-upgrade';
+import { errorMessage, type Observation, type RunEnd } from '@moult/rolling-upgrade/internal';
 import type { ExitCode } from '@moult/service';
 import { describeCauses } from '../diagnosis/remedies.js';
 import { frontendOf } from '../program/frontend.js';

@@ -2,7 +2,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { tagList } from '@moult/image-builder';
+import { tagList } from '@moult/image-builder/internal';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { say, sayDetails, shortenOutput } from '../program/say.js';
 import { applyStack } from '../provisioned/rollout/apply-stack.js';

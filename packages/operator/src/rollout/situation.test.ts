@@ -1,6 +1,6 @@
-import type { RunRecord } from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
-import { type Halt, nothingYet, type Phase, type Progress } from '@moult/rolling-upgrade';
+import type { RunRecord } from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import { type Halt, nothingYet, type Phase, type Progress } from '@moult/rolling-upgrade/internal';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { beforeAll, expect, test } from 'vitest';
 import { type SituationFacts, situationOf } from './situation.js';

@@ -1,5 +1,5 @@
-import type { RunRecord } from '@moult/aws';
-import type { Halt } from '@moult/rolling-upgrade';
+import type { RunRecord } from '@moult/aws/internal';
+import type { Halt } from '@moult/rolling-upgrade/internal';
 import { type RunSeen, runUnderWay } from '../operations/current-run.js';
 
 type LastRun = Pick<RunSeen, 'pointer' | 'progress'>;

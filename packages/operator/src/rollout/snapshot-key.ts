@@ -1,4 +1,4 @@
-import { type Clients, ensureSnapshotKey, type ObjectLocation } from '@moult/aws';
+import { type Clients, ensureSnapshotKey, type ObjectLocation } from '@moult/aws/internal';
 import type { SnapshotKey } from '@moult/service';
 import { memoize } from '../program/memoize.js';
 

@@ -1,5 +1,5 @@
-import { S3SettingsJournal } from '@moult/aws';
-import type { Plan, StateAtRisk } from '@moult/rolling-upgrade';
+import { S3SettingsJournal } from '@moult/aws/internal';
+import type { Plan, StateAtRisk } from '@moult/rolling-upgrade/internal';
 import { breakNode } from '@moult/rolling-upgrade/simulator';
 import type { ClusterSettingsSupport } from '@moult/service';
 import { expect, test, vi } from 'vitest';

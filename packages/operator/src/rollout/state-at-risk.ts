@@ -1,4 +1,4 @@
-import { isPlannedChange, type Plan, type StateAtRisk } from '@moult/rolling-upgrade';
+import { isPlannedChange, type Plan, type StateAtRisk } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 
 /** A message describes at most this many items. The option that accepts their loss names all. */

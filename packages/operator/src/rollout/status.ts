@@ -1,4 +1,4 @@
-import type { Progress } from '@moult/rolling-upgrade';
+import type { Progress } from '@moult/rolling-upgrade/internal';
 import type { ExitCode } from '@moult/service';
 import { type CommandHints, reasonPlaceholder } from '../render/command-hints.js';
 import { explainRunEnd } from '../render/describe-run-end.js';

@@ -1,4 +1,4 @@
-import type { Halt, Plan, Progress } from '@moult/rolling-upgrade';
+import type { Halt, Plan, Progress } from '@moult/rolling-upgrade/internal';
 import type { Outcome } from '../program/outcome.js';
 import { type CommandHints, reasonPlaceholder } from '../render/command-hints.js';
 import type { RepairAdvice } from './managed-cluster.js';

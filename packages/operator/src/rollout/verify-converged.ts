@@ -1,4 +1,4 @@
-import type { Observation, Plan } from '@moult/rolling-upgrade';
+import type { Observation, Plan } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import type { RunSeen } from '../operations/current-run.js';
 import type { Deployment, Runner } from './managed-cluster.js';

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { travelMs, WriteTrial, type WritingClient } from '@moult/member-probe';
-import type { TestWrites } from '@moult/report';
-import type { RunEvent } from '@moult/rolling-upgrade';
+import { travelMs, WriteTrial, type WritingClient } from '@moult/member-probe/internal';
+import type { TestWrites } from '@moult/report/internal';
+import type { RunEvent } from '@moult/rolling-upgrade/internal';
 import type { KeyValueClient, MarkerWrites, MemberTiming } from '@moult/service';
 import { MarkerWriter } from './marker-writer.js';
 import { OwnDelay } from './own-delay.js';

@@ -1,4 +1,4 @@
-import type { Writes } from '@moult/consul-probe';
+import type { Writes } from '@moult/consul-probe/internal';
 import { expect, test } from 'vitest';
 import { retryingWriter } from './write-probe.js';
 import { lineOnChange, writesSummaryLine, type WritesSaid } from './writes-line.js';

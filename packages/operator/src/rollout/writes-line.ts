@@ -1,5 +1,5 @@
-import type { Writes } from '@moult/member-probe';
-import { secondsText } from '@moult/rolling-upgrade';
+import type { Writes } from '@moult/member-probe/internal';
+import { secondsText } from '@moult/rolling-upgrade/internal';
 
 /** The write availability that was last reported. */
 export type WritesSaid = 'nothing' | 'taken' | 'not-taken';

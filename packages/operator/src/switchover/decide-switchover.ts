@@ -1,11 +1,10 @@
+import type { MemberAnswer, ServiceTraits } from '@moult/rolling-upgrade';
 import {
   describeProblems,
   type ImageCheck,
   listProblems,
-  type MemberAnswer,
   type ServiceSeen,
-  type ServiceTraits,
-} from '@moult/rolling-upgrade';
+} from '@moult/rolling-upgrade/internal';
 import type { Reason } from '@moult/service';
 
 /** A move of the leader from one node to another. */

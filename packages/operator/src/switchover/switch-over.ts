@@ -5,7 +5,7 @@ import {
   type ImageCheck,
   type ServiceSeen,
   settingsSchema,
-} from '@moult/rolling-upgrade';
+} from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type ExitCode, type ServiceDefinition } from '@moult/service';
 import type { HeldLease } from '../account/held-lease.js';
 import { type OperationScope, withOperation } from '../operations/with-operation.js';

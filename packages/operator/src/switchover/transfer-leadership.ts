@@ -1,11 +1,11 @@
+import type { ServiceDriver } from '@moult/rolling-upgrade';
 import {
   type Clock,
   deadlinesOf,
   type Outcome,
-  type ServiceDriver,
   type ServiceSeen,
   type Settings,
-} from '@moult/rolling-upgrade';
+} from '@moult/rolling-upgrade/internal';
 import {
   type ClusterConnection,
   CommandFailed,

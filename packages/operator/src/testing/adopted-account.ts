@@ -1,4 +1,4 @@
-import type { SshAuth } from '@moult/aws';
+import type { SshAuth } from '@moult/aws/internal';
 import { consul } from '@moult/consul-probe/service';
 import { etcd } from '@moult/etcd-probe/service';
 import type { Account } from '../adopted/cluster/account.js';

@@ -1,5 +1,6 @@
 import { EC2Client } from '@aws-sdk/client-ec2';
-import { type Clients, newClients } from '@moult/aws';
+import { newClients } from '@moult/aws';
+import type { Clients } from '@moult/aws/internal';
 import { MemoryObjects } from './memory-objects.js';
 
 /** Fake AWS responses by command name: a value, an error, or a function of the request that returns one. */

@@ -1,6 +1,6 @@
 import type { Tag } from '@aws-sdk/client-ec2';
 import type { SshPool } from '@moult/aws';
-import type { MemberSeen, ServiceSeen } from '@moult/rolling-upgrade';
+import type { MemberSeen, ServiceSeen } from '@moult/rolling-upgrade/internal';
 import { type BackupSupport, requireCapability } from '@moult/service';
 import { onTestFinished, vi } from 'vitest';
 import { SshPools } from '../provisioned/engine/open-cluster.js';

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Check, type Fact, type Plan, planUpgrade, type RunningCheck } from '@moult/rolling-upgrade';
+import { type Check, planUpgrade } from '@moult/rolling-upgrade';
+import type { Fact, Plan, RunningCheck } from '@moult/rolling-upgrade/internal';
 import { aftermath, type Ended, type Hands, Scenario } from '@moult/rolling-upgrade/simulator';
 
 /** A simulated upgrade of three nodes with real checks. Simulated time stands still while a check works. */

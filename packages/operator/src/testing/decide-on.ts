@@ -1,4 +1,4 @@
-import { nothingYet, type Phase } from '@moult/rolling-upgrade';
+import { nothingYet, type Phase } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { openLease } from '../operations/lease.js';
 import { decideAction } from '../rollout/admit-action.js';

@@ -1,7 +1,7 @@
 import { syncBuiltinESMExports } from 'node:module';
 import timers from 'node:timers/promises';
 import type { Tag } from '@aws-sdk/client-ec2';
-import type { MemberSeen } from '@moult/rolling-upgrade';
+import type { MemberSeen } from '@moult/rolling-upgrade/internal';
 import { type PositionContext, requireCapability } from '@moult/service';
 import { onTestFinished, vi } from 'vitest';
 import type { AwsAnswers } from './aws-clients.js';

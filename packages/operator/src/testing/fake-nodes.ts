@@ -1,4 +1,4 @@
-import type { MemberSeen, ServiceSeen } from '@moult/rolling-upgrade';
+import type { MemberSeen, ServiceSeen } from '@moult/rolling-upgrade/internal';
 import { requireCapability, type ServiceDefinition } from '@moult/service';
 import { onTestFinished, vi } from 'vitest';
 import { SshPools } from '../provisioned/engine/open-cluster.js';

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ClusterSpec } from '@moult/cluster-stack';
+import type { ClusterSpec } from '@moult/cluster-stack/internal';
 import { onTestFinished, vi } from 'vitest';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 import type { PlannedChange } from '../provisioned/terraform/messages.js';

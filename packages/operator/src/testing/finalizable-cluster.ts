@@ -1,4 +1,5 @@
-import { done, type MemberAnswer, type Outcome, type ServiceSeen } from '@moult/rolling-upgrade';
+import { done, type MemberAnswer } from '@moult/rolling-upgrade';
+import type { Outcome, ServiceSeen } from '@moult/rolling-upgrade/internal';
 import type { ExitCode, Finalization } from '@moult/service';
 import { runRecordsOf } from '../adopted/managed-adopted.js';
 import type { Confirm } from '../rollout/confirm-write-loss.js';

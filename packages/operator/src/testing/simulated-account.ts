@@ -1,7 +1,9 @@
 import type { Tag } from '@aws-sdk/client-ec2';
-import * as aws from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
-import { type Ports, defaultSettings, type VolumeSeen } from '@moult/rolling-upgrade';
+import * as publicAws from '@moult/aws';
+import * as aws from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import type { Ports } from '@moult/rolling-upgrade';
+import { defaultSettings, type VolumeSeen } from '@moult/rolling-upgrade/internal';
 import type { Hands, Scenario } from '@moult/rolling-upgrade/simulator';
 import { MemoryJournal } from '@moult/rolling-upgrade/testing';
 import { basename } from 'node:path/posix';
@@ -195,7 +197,10 @@ export class SimulatedAccount {
     vi.spyOn(aws, 'listRuns').mockImplementation(() =>
       Promise.resolve([...journals.keys()].map((prefix) => basename(prefix))),
     );
-    vi.spyOn(aws, 'S3Journal').mockImplementation(function (_: unknown, { prefix }: { prefix: string }) {
+    vi.spyOn(publicAws, 'S3Journal').mockImplementation(function (
+      _: unknown,
+      { prefix }: { prefix: string },
+    ) {
       journals.set(prefix, journals.get(prefix) ?? new MemoryJournal());
       return journals.get(prefix);
     });

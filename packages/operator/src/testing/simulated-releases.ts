@@ -1,4 +1,5 @@
-import { done, type RunEvent, type StrategyName } from '@moult/rolling-upgrade';
+import { done } from '@moult/rolling-upgrade';
+import type { RunEvent, StrategyName } from '@moult/rolling-upgrade/internal';
 import { Scenario, recreateVolumes } from '@moult/rolling-upgrade/simulator';
 import { CommandFailed, type ExitCode, type Finalization, requireCapability } from '@moult/service';
 import { vi } from 'vitest';

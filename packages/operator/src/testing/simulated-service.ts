@@ -1,6 +1,6 @@
 import { syncBuiltinESMExports } from 'node:module';
 import timers from 'node:timers/promises';
-import * as aws from '@moult/aws';
+import * as aws from '@moult/aws/internal';
 import { consul } from '@moult/consul-probe/service';
 import { done } from '@moult/rolling-upgrade';
 import type { Scenario } from '@moult/rolling-upgrade/simulator';

@@ -1,4 +1,4 @@
-import { type ClusterDescription, type ClusterSpec, clusterSpecSchema } from '@moult/cluster-stack';
+import { type ClusterDescription, type ClusterSpec, clusterSpecSchema } from '@moult/cluster-stack/internal';
 import { recreateVolumes, type Scenario } from '@moult/rolling-upgrade/simulator';
 import { vi } from 'vitest';
 import * as plans from '../provisioned/stack/planned-changes.js';

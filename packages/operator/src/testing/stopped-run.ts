@@ -1,5 +1,5 @@
 import { Scenario } from '@moult/rolling-upgrade/simulator';
-import type { Entry, Plan } from '@moult/rolling-upgrade';
+import type { Entry, Plan } from '@moult/rolling-upgrade/internal';
 import { type ClusterSession, recordsOf, runnerOf } from '../provisioned/session/cluster-session.js';
 import { currentRun, newRun } from '../operations/current-run.js';
 

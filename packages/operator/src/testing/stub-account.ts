@@ -1,4 +1,5 @@
-import * as aws from '@moult/aws';
+import * as publicAws from '@moult/aws';
+import * as aws from '@moult/aws/internal';
 import { onTestFinished, vi } from 'vitest';
 import * as stateBucket from '../account/state-bucket.js';
 import type { AccountInvocation } from '../adopted/cluster/account.js';
@@ -14,7 +15,7 @@ export function stubAccount(
 ): Required<Pick<AccountInvocation, 'frontend'>> & AccountInvocation & { readonly said: readonly string[] } {
   const clients = awsClients({}, store);
   const spies = [
-    vi.spyOn(aws, 'newClients').mockReturnValue(clients),
+    vi.spyOn(publicAws, 'newClients').mockReturnValue(clients),
     vi.spyOn(aws, 'callerIdentity').mockResolvedValue({ account: '123456789012' } as never),
     vi.spyOn(stateBucket, 'requireBucket').mockResolvedValue(),
   ];

@@ -1,4 +1,4 @@
-import type { InstanceSurvey, MachineFacts, ServerFacts } from '@moult/aws';
+import type { InstanceSurvey, MachineFacts, ServerFacts } from '@moult/aws/internal';
 
 /** EC2's description of an adoptable instance. `of` overrides fields. */
 export function instanceSurvey(of: Partial<InstanceSurvey> = {}): InstanceSurvey {

@@ -1,10 +1,5 @@
-import {
-  done,
-  type MemberAnswer,
-  type Outcome,
-  type ServiceDriver,
-  type ServiceSeen,
-} from '@moult/rolling-upgrade';
+import { done, type MemberAnswer, type ServiceDriver } from '@moult/rolling-upgrade';
+import type { Outcome, ServiceSeen } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection, ExitCode, ServiceDefinition } from '@moult/service';
 import type { SwitchoverResult } from '../cluster/api.js';
 import type { OperationScope } from '../operations/with-operation.js';

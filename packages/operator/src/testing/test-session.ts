@@ -2,11 +2,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { EC2Client } from '@aws-sdk/client-ec2';
-import type { ClusterDescription, ClusterSpec } from '@moult/cluster-stack';
+import type { ClusterDescription, ClusterSpec } from '@moult/cluster-stack/internal';
 import { onTestFinished } from 'vitest';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 import { commandHints } from '../render/command-hints.js';
-import { consulLoopback } from '@moult/consul-probe/service';
+import { consulLoopback } from '@moult/consul-probe/internal';
 import { awsClients } from './aws-clients.js';
 import { MemoryObjects } from './memory-objects.js';
 

@@ -1,4 +1,5 @@
-import { type Clients, newClients } from '@moult/aws';
+import { newClients } from '@moult/aws';
+import type { Clients } from '@moult/aws/internal';
 import { onTestFinished, vi } from 'vitest';
 import { named } from './aws-clients.js';
 

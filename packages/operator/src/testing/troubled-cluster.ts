@@ -1,4 +1,4 @@
-import type { MemberProblem, MemberSeen, ProblemKind, UnsafeSetting } from '@moult/rolling-upgrade';
+import type { MemberProblem, MemberSeen, ProblemKind, UnsafeSetting } from '@moult/rolling-upgrade/internal';
 import { vi } from 'vitest';
 import { SimulatedOperator } from './simulated-operator.js';
 

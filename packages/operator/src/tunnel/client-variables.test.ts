@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { consul, consulLoopback } from '@moult/consul-probe/service';
+import { consul } from '@moult/consul-probe/service';
+import { consulLoopback } from '@moult/consul-probe/internal';
 import { etcd as etcdDefinition } from '@moult/etcd-probe/service';
 import { programVariables, shellLines } from './client-variables.js';
 

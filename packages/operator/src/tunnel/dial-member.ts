@@ -1,6 +1,7 @@
 import type { Duplex } from 'node:stream';
-import { withTimeout } from '@moult/aws';
-import { errorMessage, type ServiceDriver } from '@moult/rolling-upgrade';
+import { withTimeout } from '@moult/aws/internal';
+import type { ServiceDriver } from '@moult/rolling-upgrade';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import type { Dial } from '@moult/service';
 
 /** Connection timeout (ms). A live member accepts immediately; a frozen or terminated instance never does. */

@@ -2,7 +2,7 @@ import { rmSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ignoreFolder } from '@moult/aws';
+import { ignoreFolder } from '@moult/aws/internal';
 
 /** Files that exist as long as a command runs. */
 export interface SecretFiles extends AsyncDisposable {

@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
-import { etcdClient, type EtcdClient, httpTransport, newLogin, type Tls } from '@moult/etcd-probe';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { etcdClient, httpTransport } from '@moult/etcd-probe';
+import { type EtcdClient, newLogin, type Tls } from '@moult/etcd-probe/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { type ClusterConnection, CommandFailed } from '@moult/service';
 import { tlsInTunnel } from '../client/tunnel-tls.js';
 

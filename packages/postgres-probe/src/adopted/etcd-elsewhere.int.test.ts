@@ -1,7 +1,8 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { until } from '@moult/member-fixture';
-import type { MemberAnswer, MemberSilence, ServiceDriver } from '@moult/rolling-upgrade';
+import type { MemberAnswer, ServiceDriver } from '@moult/rolling-upgrade';
+import type { MemberSilence } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection, Dial } from '@moult/service';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { adoptedRules } from '../driver/rules.js';

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
-import type { MemberSeen, ServiceSeen } from '@moult/rolling-upgrade';
+import type { MemberSeen, ServiceSeen } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection } from '@moult/service';
 import { expect, onTestFinished, test } from 'vitest';
 import { adoptedRules } from '../driver/rules.js';

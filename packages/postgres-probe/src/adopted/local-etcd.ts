@@ -1,6 +1,9 @@
-import { type ClusterSeen, describeMemberReason, type EtcdClient, judge, look } from '@moult/etcd-probe';
-import { answersOf, memberDeadlineMs, reasonOf } from '@moult/member-probe';
-import type { MemberSeen, ServiceDriver, ServiceSeen, UnsafeSetting } from '@moult/rolling-upgrade';
+import { judge, look } from '@moult/etcd-probe';
+import { type ClusterSeen, describeMemberReason, type EtcdClient } from '@moult/etcd-probe/internal';
+import { answersOf } from '@moult/member-probe';
+import { memberDeadlineMs, reasonOf } from '@moult/member-probe/internal';
+import type { ServiceDriver } from '@moult/rolling-upgrade';
+import type { MemberSeen, ServiceSeen, UnsafeSetting } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection } from '@moult/service';
 import { etcdPort, etcdVariables, localEtcdClients } from './etcd-client.js';
 

@@ -1,13 +1,13 @@
+import { httpTransport } from '@moult/member-probe';
 import {
   type Bad,
   bad,
-  httpTransport,
   readPassword,
   readTls,
   type Tls,
   tlsOptions,
   type ProbeArguments,
-} from '@moult/member-probe';
+} from '@moult/member-probe/internal';
 import { postgresClient, type PostgresClient } from '../client/client.js';
 
 /** The options that only this probe has. */

@@ -1,4 +1,5 @@
-import { type CallOptions, type Dial, httpTransport, memberDeadlineMs } from '@moult/member-probe';
+import { type CallOptions, httpTransport } from '@moult/member-probe';
+import { type Dial, memberDeadlineMs } from '@moult/member-probe/internal';
 import type { ClusterConnection } from '@moult/service';
 import { postgresClient, type PostgresClient } from './client.js';
 import { checkWriteAccess, type PatroniAccess, patroniMembers, patroniStatus } from './patroni.js';

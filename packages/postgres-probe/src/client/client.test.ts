@@ -1,6 +1,7 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import type { AddressInfo } from 'node:net';
-import { MemberSilent, type Transport, type TransportRequest } from '@moult/member-probe';
+import { MemberSilent } from '@moult/member-probe';
+import type { Transport, TransportRequest } from '@moult/member-probe/internal';
 import { afterEach, describe, expect, it } from 'vitest';
 import { postgresClient, type PostgresClient } from './client.js';
 

@@ -1,5 +1,5 @@
 import type { CallOptions } from '@moult/member-probe';
-import type { ImageRequirement } from '@moult/rolling-upgrade';
+import type { ImageRequirement } from '@moult/rolling-upgrade/internal';
 import { type MemberSlots, readLogicalSlots } from './logical-slots.js';
 import { readCheckSeconds } from './order-markers.js';
 import { type IndexOrder, type OrderState, readOrder } from './order.js';

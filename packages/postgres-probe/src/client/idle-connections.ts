@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream';
-import type { Dial } from '@moult/member-probe';
+import type { Dial } from '@moult/member-probe/internal';
 import type { Client } from 'pg';
 
 /** A connection to PostgreSQL. */

@@ -1,5 +1,6 @@
-import { etcdSecretNames } from '@moult/etcd-probe';
-import { httpTransport, memberDeadlineMs, secretOf } from '@moult/member-probe';
+import { etcdSecretNames } from '@moult/etcd-probe/internal';
+import { httpTransport } from '@moult/member-probe';
+import { memberDeadlineMs, secretOf } from '@moult/member-probe/internal';
 import type { ClusterConnection } from '@moult/service';
 import { adoptedDatabase, adoptedMember } from './adopted-member.js';
 import { postgresClient, type PostgresClient } from './client.js';

@@ -1,14 +1,10 @@
+import { aboutToSend, type CallOptions, parseAnswer, textOf, withinDeadline } from '@moult/member-probe';
 import {
-  aboutToSend,
   type Asked,
-  type CallOptions,
   maxRefusalBytes,
-  parseAnswer,
-  textOf,
   type Transport,
   type TransportRequest,
-  withinDeadline,
-} from '@moult/member-probe';
+} from '@moult/member-probe/internal';
 import { z } from 'zod';
 import { PatroniRefused } from './refusal.js';
 

@@ -1,4 +1,5 @@
-import { type Asked, type Heard, MemberRefused } from '@moult/member-probe';
+import { MemberRefused } from '@moult/member-probe';
+import type { Asked, Heard } from '@moult/member-probe/internal';
 
 /** An error response from PostgreSQL. Codes: https://www.postgresql.org/docs/current/errcodes-appendix.html */
 export class PostgresRefused extends MemberRefused {

@@ -1,4 +1,4 @@
-import type { ImageRequirement } from '@moult/rolling-upgrade';
+import type { ImageRequirement } from '@moult/rolling-upgrade/internal';
 import { z } from 'zod';
 import { type InDatabase, listDatabases } from './databases.js';
 import { PostgresRefused } from './refusal.js';

@@ -1,13 +1,7 @@
 import { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import {
-  aboutToSend,
-  type Asked,
-  type CallOptions,
-  type Dial,
-  type Tls,
-  withinDeadline,
-} from '@moult/member-probe';
+import { aboutToSend, type CallOptions, withinDeadline } from '@moult/member-probe';
+import type { Asked, Dial, Tls } from '@moult/member-probe/internal';
 import { Client, type ClientConfig, DatabaseError } from 'pg';
 import { type Connection, disconnect, idleConnectionsOf } from './idle-connections.js';
 import { PostgresRefused } from './refusal.js';

@@ -1,4 +1,5 @@
-import { MemberUnreadable, reasonOf } from '@moult/member-probe';
+import { MemberUnreadable } from '@moult/member-probe';
+import { reasonOf } from '@moult/member-probe/internal';
 import { z } from 'zod';
 import { PostgresRefused } from './refusal.js';
 import type { Session, SessionOptions } from './session.js';

@@ -1,4 +1,4 @@
-import type { ServiceSeen } from '@moult/rolling-upgrade';
+import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
 import type { ClusterSettings, ListedMember } from '../client/patroni.js';
 import type { MemberFacts } from '../gather/seen.js';

@@ -1,4 +1,5 @@
-import type { MemberAnswer, UnsafeSetting } from '@moult/rolling-upgrade';
+import type { MemberAnswer } from '@moult/rolling-upgrade';
+import type { UnsafeSetting } from '@moult/rolling-upgrade/internal';
 import { z } from 'zod';
 import type { MemberFacts } from '../gather/seen.js';
 import { slotName } from '../health/judge-member.js';

@@ -1,5 +1,5 @@
-import { leaseEnded } from '@moult/member-probe';
-import type { MemberSeen, ServiceSeen } from '@moult/rolling-upgrade';
+import { leaseEnded } from '@moult/member-probe/internal';
+import type { MemberSeen, ServiceSeen } from '@moult/rolling-upgrade/internal';
 import { describe, expect, it } from 'vitest';
 import { PatroniRefused, PostgresRefused } from '../client/refusal.js';
 import type { MemberFacts } from '../gather/seen.js';

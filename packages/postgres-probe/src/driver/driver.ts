@@ -1,11 +1,7 @@
-import {
-  contextOf,
-  driverFrom,
-  type LeaderClaim,
-  type Leadership,
-  type MemberRefused,
-} from '@moult/member-probe';
-import { done, type Outcome, type ServiceDriver } from '@moult/rolling-upgrade';
+import { contextOf, driverFrom, type MemberRefused } from '@moult/member-probe';
+import type { LeaderClaim, Leadership } from '@moult/member-probe/internal';
+import { done, type ServiceDriver } from '@moult/rolling-upgrade';
+import type { Outcome } from '@moult/rolling-upgrade/internal';
 import type { PostgresClient } from '../client/client.js';
 import { PatroniRefused, PostgresRefused } from '../client/refusal.js';
 import { type GuardOutcome, restoreGuard, setGuard } from '../guard/guard.js';

@@ -1,5 +1,6 @@
-import { compareVersions, readVersion } from '@moult/member-probe';
-import type { MemberSeen } from '@moult/rolling-upgrade';
+import { readVersion } from '@moult/member-probe';
+import { compareVersions } from '@moult/member-probe/internal';
+import type { MemberSeen } from '@moult/rolling-upgrade/internal';
 
 /** The first release of 3.5 without known corruption bugs: https://github.com/etcd-io/etcd/blob/main/CHANGELOG/CHANGELOG-3.5.md */
 const firstFixed = '3.5.23';

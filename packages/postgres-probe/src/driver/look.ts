@@ -1,12 +1,7 @@
-import {
-  answersOf,
-  linkedSignal,
-  memberAnswer,
-  type Observer,
-  type QueriedMember,
-  sentinelState,
-} from '@moult/member-probe';
-import type { MemberAnswer, MemberSeen, ServiceSeen } from '@moult/rolling-upgrade';
+import { answersOf, type Observer, sentinelState } from '@moult/member-probe';
+import { linkedSignal, memberAnswer, type QueriedMember } from '@moult/member-probe/internal';
+import type { MemberAnswer } from '@moult/rolling-upgrade';
+import type { MemberSeen, ServiceSeen } from '@moult/rolling-upgrade/internal';
 import type { PostgresClient } from '../client/client.js';
 import type { KeyValue } from '../client/keys.js';
 import { askAgain } from '../gather/ask-again.js';

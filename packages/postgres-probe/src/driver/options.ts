@@ -1,4 +1,5 @@
-import type { DriverLimits, DriverOptions } from '@moult/member-probe';
+import type { DriverLimits } from '@moult/member-probe';
+import type { DriverOptions } from '@moult/member-probe/internal';
 import type { ServiceDriver } from '@moult/rolling-upgrade';
 import type { PostgresClient } from '../client/client.js';
 import type { SlotKeeper } from '../slots/slot-keeper.js';

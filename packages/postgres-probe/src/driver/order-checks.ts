@@ -1,5 +1,5 @@
-import { Saves } from '@moult/member-probe';
-import type { MemberWork } from '@moult/rolling-upgrade';
+import { Saves } from '@moult/member-probe/internal';
+import type { MemberWork } from '@moult/rolling-upgrade/internal';
 import type { PostgresClient } from '../client/client.js';
 import type { OrderProgress } from '../client/order.js';
 import { orderOn } from '../gather/gather.js';

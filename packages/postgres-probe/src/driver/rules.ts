@@ -1,4 +1,5 @@
-import type { Ruling, ServiceRules, WayBack } from '@moult/rolling-upgrade';
+import type { ServiceRules } from '@moult/rolling-upgrade';
+import type { Ruling, WayBack } from '@moult/rolling-upgrade/internal';
 
 /**
  * PostgreSQL's traits and its rules for upgrades and rollbacks. Minor versions share a data format and can replicate from each other, but a

@@ -1,5 +1,6 @@
-import { answersOf, compareVersions, readVersion } from '@moult/member-probe';
-import type { UnsafeSetting } from '@moult/rolling-upgrade';
+import { answersOf, readVersion } from '@moult/member-probe';
+import { compareVersions } from '@moult/member-probe/internal';
+import type { UnsafeSetting } from '@moult/rolling-upgrade/internal';
 import type { ClusterSeen, MemberFacts } from '../gather/seen.js';
 import { type Consensus, findUpstreamStandby, isDelayed } from '../health/consensus.js';
 import { synchronousMode } from '../health/judge.js';

@@ -1,4 +1,5 @@
-import { type CallOptions, linkedSignal, reasonOf, reportOf } from '@moult/member-probe';
+import type { CallOptions } from '@moult/member-probe';
+import { linkedSignal, reasonOf, reportOf } from '@moult/member-probe/internal';
 import type { PostgresClient } from '../client/client.js';
 import type { OrderState } from '../client/order.js';
 import { askAgain } from './ask-again.js';

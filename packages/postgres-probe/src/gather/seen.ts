@@ -1,4 +1,4 @@
-import type { MemberReport as Report } from '@moult/member-probe';
+import type { MemberReport as Report } from '@moult/member-probe/internal';
 import type { ClusterSettings, ListedMember, PatroniStatus } from '../client/patroni.js';
 import type { MemberSlots } from '../client/logical-slots.js';
 import type { IndexOrder } from '../client/order.js';

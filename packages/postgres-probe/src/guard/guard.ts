@@ -1,5 +1,5 @@
 import type { CallOptions } from '@moult/member-probe';
-import type { GuardSeen, ServiceSeen } from '@moult/rolling-upgrade';
+import type { GuardSeen, ServiceSeen } from '@moult/rolling-upgrade/internal';
 import { DeadlinePassed, poll } from '@moult/service';
 import type { PostgresClient } from '../client/client.js';
 import type { ClusterSettings } from '../client/patroni.js';

@@ -1,4 +1,5 @@
-import { answersOf, majorityVoters, mostFrequent } from '@moult/member-probe';
+import { answersOf } from '@moult/member-probe';
+import { majorityVoters, mostFrequent } from '@moult/member-probe/internal';
 import type { ClusterSeen, MemberFacts } from '../gather/seen.js';
 
 /** The majority view of the members that responded. */

@@ -1,4 +1,4 @@
-import { judgeReport } from '@moult/member-probe';
+import { judgeReport } from '@moult/member-probe/internal';
 import type { MemberFacts, MemberReport } from '../gather/seen.js';
 import { type Consensus, followed, isDelayed, isSenderSilent, leads } from './consensus.js';
 import type { HealthBounds, MemberHealth, MemberNumbers } from './health.js';

@@ -1,4 +1,5 @@
-import { answersOf, judgeCluster, membersAskedTwice } from '@moult/member-probe';
+import { answersOf } from '@moult/member-probe';
+import { judgeCluster, membersAskedTwice } from '@moult/member-probe/internal';
 import type { ClusterSettings } from '../client/patroni.js';
 import type { ClusterSeen, MemberFacts } from '../gather/seen.js';
 import { type Consensus, consensusOf } from './consensus.js';

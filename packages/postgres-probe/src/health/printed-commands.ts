@@ -1,4 +1,4 @@
-import { quoteForShell } from '@moult/member-probe';
+import { quoteForShell } from '@moult/member-probe/internal';
 
 /** Whether Moult has created the cluster, or adopted it. */
 export type ClusterOrigin = 'adopted' | 'created';

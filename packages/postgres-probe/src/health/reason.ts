@@ -7,8 +7,8 @@ import {
   memberWords,
   toProblems,
   type Words,
-} from '@moult/member-probe';
-import type { MemberProblem } from '@moult/rolling-upgrade';
+} from '@moult/member-probe/internal';
+import type { MemberProblem } from '@moult/rolling-upgrade/internal';
 import type { PatroniStatus } from '../client/patroni.js';
 import { type ClusterOrigin, formatPatronictl, formatPsql } from './printed-commands.js';
 

@@ -1,6 +1,6 @@
-import { etcdSecretNames } from '@moult/etcd-probe';
-import { secretOf } from '@moult/member-probe';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { etcdSecretNames } from '@moult/etcd-probe/internal';
+import { secretOf } from '@moult/member-probe/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import type {
   AccessContext,
   AccessEnded,

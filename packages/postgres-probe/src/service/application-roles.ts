@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import { travelMs } from '@moult/member-probe';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { travelMs } from '@moult/member-probe/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { type ClusterConnection, CommandFailed, poll } from '@moult/service';
 import { escapeIdentifier, escapeLiteral } from 'pg';
 import { z } from 'zod';

@@ -1,4 +1,4 @@
-import { quoteForShell } from '@moult/member-probe';
+import { quoteForShell } from '@moult/member-probe/internal';
 import { type ArchiveSupport, tryParseJson } from '@moult/service';
 import { z } from 'zod';
 import { runAsPostgres } from './recovered-copy.js';

@@ -1,5 +1,5 @@
-import { etcdLoadScript } from '@moult/etcd-probe';
-import { quoteForShell } from '@moult/member-probe';
+import { etcdLoadScript } from '@moult/etcd-probe/internal';
+import { quoteForShell } from '@moult/member-probe/internal';
 import type { ArchiveSupport, BackupSupport, LoadInput } from '@moult/service';
 import { asPostgres, asPostgresInPlace } from '../client/as-postgres.js';
 import { databaseAccess, passwordNames } from '../client/member.js';

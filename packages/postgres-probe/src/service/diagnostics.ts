@@ -1,4 +1,4 @@
-import { etcdDiagnostics } from '@moult/etcd-probe';
+import { etcdDiagnostics } from '@moult/etcd-probe/internal';
 import type { UnitDiagnostics } from '@moult/service';
 
 /** The prefixes of PostgreSQL's and Patroni's lines. Patroni keeps running while PostgreSQL fails, so every pattern is anchored. */

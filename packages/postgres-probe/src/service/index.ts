@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { tmpdir } from 'node:os';
-import { createCertificateSupport, etcdSecretNames, etcdService as etcd } from '@moult/etcd-probe';
-import type { ClientPort, ClientSupport, Provisioning, ServiceDefinition } from '@moult/service';
+import { createCertificateSupport, etcdSecretNames, etcdService as etcd } from '@moult/etcd-probe/internal';
+import type { ClientSupport, Provisioning, ServiceDefinition } from '@moult/service';
 import { withLocalEtcd } from '../adopted/local-etcd.js';
 import { databasePort, passwordNames, patroniPort, postgresMember } from '../client/member.js';
 import { postgresDriver } from '../driver/driver.js';
@@ -13,16 +13,12 @@ import { SlotKeeper } from '../slots/slot-keeper.js';
 import { createAccess } from './access.js';
 import { postgresAdoption } from './adoption.js';
 import { postgresBackup } from './backup.js';
+import { postgresClientPorts } from './client-ports.js';
 import { diagnostics, lockServerDiagnostics } from './diagnostics.js';
 import { logins } from './logins.js';
 import { passwords } from './passwords.js';
 import { postgresRenewal } from './postgres-renewal.js';
 import { rebuild, resize } from './resize.js';
-
-/** Where applications reach PostgreSQL, over TLS and with a password. */
-export const postgresClientPorts: readonly ClientPort[] = [
-  { name: 'client', port: databasePort, protocol: 'tcp' },
-];
 
 const newPassword = (): string => randomBytes(24).toString('base64url');
 
@@ -139,4 +135,4 @@ export const postgres: ServiceDefinition = {
   },
 };
 
-export { postgres as service, postgresMember };
+export { postgres as service };

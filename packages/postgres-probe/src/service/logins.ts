@@ -1,4 +1,4 @@
-import { memberDeadlineMs, tryLogin } from '@moult/member-probe';
+import { memberDeadlineMs, tryLogin } from '@moult/member-probe/internal';
 import type { ClusterConnection, LoginSupport } from '@moult/service';
 import { databaseAccess, openPatroni, passwordNames } from '../client/member.js';
 import { checkWriteAccess } from '../client/patroni.js';

@@ -1,4 +1,4 @@
-import { quoteForShell, runOnNode } from '@moult/member-probe';
+import { quoteForShell, runOnNode } from '@moult/member-probe/internal';
 import {
   type ClusterConnection,
   CommandFailed,

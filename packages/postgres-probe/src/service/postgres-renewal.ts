@@ -1,5 +1,5 @@
-import { etcdService as etcd } from '@moult/etcd-probe';
-import { createAuthorityRotation } from '@moult/member-probe/certificates';
+import { etcdService as etcd } from '@moult/etcd-probe/internal';
+import { createAuthorityRotation } from '@moult/member-probe/internal/certificates';
 import type { Rotation } from '@moult/service';
 
 /** Rotates the certificates that PostgreSQL, Patroni and their etcd share, in the same stages as for an etcd cluster. */

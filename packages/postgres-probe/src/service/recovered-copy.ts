@@ -1,4 +1,4 @@
-import { quoteForShell } from '@moult/member-probe';
+import { quoteForShell } from '@moult/member-probe/internal';
 import { asPostgresInPlace } from '../client/as-postgres.js';
 
 /** Settings for single-user mode, which has no clients and starts no subscription worker or scheduled job. */

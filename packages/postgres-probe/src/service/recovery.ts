@@ -1,4 +1,4 @@
-import { quoteForShell } from '@moult/member-probe';
+import { quoteForShell } from '@moult/member-probe/internal';
 import { asPostgres } from '../client/as-postgres.js';
 import type { LogPosition, PositionContext } from '@moult/service';
 

@@ -1,5 +1,5 @@
-import { etcdRebuild, etcdResize } from '@moult/etcd-probe';
-import { runOnNode } from '@moult/member-probe';
+import { etcdRebuild, etcdResize } from '@moult/etcd-probe/internal';
+import { runOnNode } from '@moult/member-probe/internal';
 import type { Rebuild, Resize } from '@moult/service';
 import { editConfigFunction } from './node-files.js';
 

@@ -1,5 +1,5 @@
-import { etcdMember } from '@moult/etcd-probe';
-import { travelMs } from '@moult/member-probe';
+import { etcdMember } from '@moult/etcd-probe/internal';
+import { travelMs } from '@moult/member-probe/internal';
 import { type ClusterConnection, type ClusterLayout, tryParseJson } from '@moult/service';
 import { z } from 'zod';
 import { databaseAccess, postgresMember } from '../client/member.js';

@@ -1,4 +1,4 @@
-import { travelMs } from '@moult/member-probe';
+import { travelMs } from '@moult/member-probe/internal';
 import type { ClusterConnection } from '@moult/service';
 import { z } from 'zod';
 import { readLogicalSlots } from '../client/logical-slots.js';

@@ -1,4 +1,4 @@
-import type { StateAtRisk } from '@moult/rolling-upgrade';
+import type { StateAtRisk } from '@moult/rolling-upgrade/internal';
 import { matchesDeclaration, readDeclaredSlots, type SlotDeclaration } from '../slots/declared.js';
 import { findUndeclaredSlots } from '../slots/risks.js';
 import type { ClusterValues } from './read-settings.js';

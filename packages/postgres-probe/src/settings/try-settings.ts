@@ -1,4 +1,4 @@
-import { quoteForShell, runOnNode } from '@moult/member-probe';
+import { quoteForShell, runOnNode } from '@moult/member-probe/internal';
 import type { ClusterConnection } from '@moult/service';
 import { escapeLiteral } from 'pg';
 import { asPostgres } from '../client/as-postgres.js';

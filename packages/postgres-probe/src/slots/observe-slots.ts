@@ -1,4 +1,4 @@
-import type { ServiceSeen } from '@moult/rolling-upgrade';
+import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
 import type { MemberFacts } from '../gather/seen.js';
 import type { ClusterOrigin } from '../health/printed-commands.js';
 import { readDeclaredSlots } from './declared.js';

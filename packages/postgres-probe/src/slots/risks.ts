@@ -1,4 +1,4 @@
-import type { StateAtRisk } from '@moult/rolling-upgrade';
+import type { StateAtRisk } from '@moult/rolling-upgrade/internal';
 import type { LogicalSlot, MemberSlots } from '../client/logical-slots.js';
 import { type ClusterOrigin, formatPsql, formatReset } from '../health/printed-commands.js';
 import { sizeText } from '../health/reason.js';

@@ -1,5 +1,5 @@
 import type { CallOptions } from '@moult/member-probe';
-import type { Outcome } from '@moult/rolling-upgrade';
+import type { Outcome } from '@moult/rolling-upgrade/internal';
 import type { LogicalSlot } from '../client/logical-slots.js';
 import type { ClusterSettings } from '../client/patroni.js';
 import { matchesDeclaration, readDeclaredSlots } from './declared.js';

@@ -1,4 +1,4 @@
-import { etcdSecretNames } from '@moult/etcd-probe';
+import { etcdSecretNames } from '@moult/etcd-probe/internal';
 import type { AccessContext, ClusterConnection, SecretStore } from '@moult/service';
 import { passwordNames } from '../client/member.js';
 

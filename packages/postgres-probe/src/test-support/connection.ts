@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { etcdSecretNames } from '@moult/etcd-probe';
+import { etcdSecretNames } from '@moult/etcd-probe/internal';
 import { type ClusterConnection, CommandFailed, type ConfiguredSettings, poll } from '@moult/service';
 import { passwordNames } from '../client/member.js';
 import { clusterSettings } from '../settings/cluster-settings.js';

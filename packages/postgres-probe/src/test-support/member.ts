@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { httpTransport, type Tls } from '@moult/member-probe';
+import { httpTransport } from '@moult/member-probe';
+import type { Tls } from '@moult/member-probe/internal';
 import { MemberContainer } from '@moult/member-fixture';
 import { GenericContainer, type StartedTestContainer, Wait } from 'testcontainers';
 import { z } from 'zod';

@@ -1,4 +1,5 @@
-import { type AddressRead, readAddress as readAny } from '@moult/member-probe';
+import { readAddress as readAny } from '@moult/member-probe';
+import type { AddressRead } from '@moult/member-probe/internal';
 
 /** The default port of Patroni's REST API (`restapi.listen`). */
 export const defaultPort = 8008;

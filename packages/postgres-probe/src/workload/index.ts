@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import { etcdSecretNames } from '@moult/etcd-probe';
-import { workload as etcd } from '@moult/etcd-probe/workload';
+import { etcdSecretNames } from '@moult/etcd-probe/internal';
+import { workload as etcd } from '@moult/etcd-probe/internal/workload';
 import type { ClientCredentials, ClusterConnection, Workload, WorkloadConnection } from '@moult/service';
 import { databasePort, passwordNames, postgresMember } from '../client/member.js';
 import { poolThrough, PostgresPools } from './pools.js';

@@ -4,7 +4,7 @@ import type { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Answer } from '@moult/service';
 import { DatabaseError, Pool, type PoolConfig } from 'pg';
-import { untilAborted } from '@moult/member-probe/workload';
+import { untilAborted } from '@moult/member-probe/internal/workload';
 
 /** A statement and its values. */
 export type Statement = readonly [text: string, values?: readonly unknown[]];

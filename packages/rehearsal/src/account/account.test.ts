@@ -1,5 +1,6 @@
-import { closeClients, newClients } from '@moult/aws';
-import { accessTo } from '@moult/operator';
+import { newClients } from '@moult/aws';
+import { closeClients } from '@moult/aws/internal';
+import { accessTo } from '@moult/operator/internal';
 import { expect, test } from 'vitest';
 import { resolveAccountParts } from './account.js';
 

@@ -1,6 +1,11 @@
-import { callerIdentity, type Clients, ensureBucket, thisProcess } from '@moult/aws';
-import { type CloudAccess, defaultStateBucket, throwawayName, verifyBucketOwner } from '@moult/operator';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { callerIdentity, type Clients, ensureBucket, thisProcess } from '@moult/aws/internal';
+import {
+  type CloudAccess,
+  defaultStateBucket,
+  throwawayName,
+  verifyBucketOwner,
+} from '@moult/operator/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { tagBuildResources } from './tag-build-resources.js';
 import { type AccountParts, removeKilledRuns, removeRun } from './remove-run.js';

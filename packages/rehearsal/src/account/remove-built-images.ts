@@ -1,6 +1,6 @@
 import { DeleteTagsCommand, type EC2Client, paginateDescribeImages } from '@aws-sdk/client-ec2';
-import { poll, tagKeys } from '@moult/aws';
-import { findMarked, imagesInUse, removeImage, removeLeftover } from '@moult/image-builder';
+import { poll, tagKeys } from '@moult/aws/internal';
+import { findMarked, imagesInUse, removeImage, removeLeftover } from '@moult/image-builder/internal';
 import { rehearsalTag } from './tag-build-resources.js';
 
 /** Retry interval and timeout (ms) for deleting a resource. A dependency that blocks a deletion disappears within minutes. */

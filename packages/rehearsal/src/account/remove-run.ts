@@ -1,5 +1,5 @@
-import { type Clients, poll, thisProcess } from '@moult/aws';
-import { listClusterResources, removeEnvironment, resourceLines } from '@moult/operator';
+import { type Clients, poll, thisProcess } from '@moult/aws/internal';
+import { listClusterResources, removeEnvironment, resourceLines } from '@moult/operator/internal';
 import { removeBuiltImages, removeKilledBuilds } from './remove-built-images.js';
 import { removeSnapshots } from './remove-snapshots.js';
 import { isOver, readRecords, removeRecord } from './run-record.js';

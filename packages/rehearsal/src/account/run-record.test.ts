@@ -1,4 +1,4 @@
-import { ownerText, thisProcess } from '@moult/aws';
+import { ownerText, thisProcess } from '@moult/aws/internal';
 import { expect, test } from 'vitest';
 import { isOver, parseRecord, type RunRecord } from './run-record.js';
 

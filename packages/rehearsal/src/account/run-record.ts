@@ -8,7 +8,7 @@ import {
   parseOwner,
   removeObject,
   tryParseRecord,
-} from '@moult/aws';
+} from '@moult/aws/internal';
 import { z } from 'zod';
 
 /** The record of a rehearsal in an account. It is written before any resource is created, and deleted after the last one. */

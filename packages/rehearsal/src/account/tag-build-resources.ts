@@ -1,5 +1,5 @@
 import type { EC2Client, TagSpecification } from '@aws-sdk/client-ec2';
-import { tagKeys } from '@moult/aws';
+import { tagKeys } from '@moult/aws/internal';
 
 /** Tag on a rehearsal's images and on the resources that build them. Its value is the rehearsal's environment. */
 export const rehearsalTag = 'moult:rehearsal';

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { motoImage, testedMoto } from '@moult/local-cloud/moto';
+import { motoImage, testedMoto } from '@moult/local-cloud/internal/moto';
 import { expect, test } from 'vitest';
 import { probeMoto } from './moto.js';
 import type { Machine } from './probe.js';

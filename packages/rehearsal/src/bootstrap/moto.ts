@@ -7,7 +7,7 @@ import {
   presentMoto,
   serveMoto,
   testedMoto,
-} from '@moult/local-cloud/moto';
+} from '@moult/local-cloud/internal/moto';
 import { execa } from 'execa';
 import { installDebianPackages } from './debian.js';
 import { installFolder } from './install-folder.js';

@@ -1,4 +1,4 @@
-import { ignoreFolder } from '@moult/aws';
+import { ignoreFolder } from '@moult/aws/internal';
 import { bootstrap, type Purpose } from './bootstrap.js';
 import { checkout, foundFile, stateDir } from './folders.js';
 import { explainUnsupportedHost, otherWays } from './host-support.mjs';

@@ -10,7 +10,7 @@ import {
   initialiseWithCache,
   providerVersion as version,
   registries,
-} from '@moult/operator/provider-cache';
+} from '@moult/operator/internal/provider-cache';
 import { execa } from 'execa';
 import { condaFolder, type CondaPackage, findMicromamba, installFromCondaForge } from './conda-forge.js';
 import { isReachable } from './download.js';

@@ -1,7 +1,7 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { findCacheFolder } from '@moult/operator/provider-cache';
+import { findCacheFolder } from '@moult/operator/internal/provider-cache';
 import type { Machine } from './probe.js';
 
 /** Folders in the user's home that npm, Terraform, Go, Chromium and the other programs of a rehearsal or a test may write to. */

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { createInterface } from 'node:readline';
-import { shellWord } from '@moult/operator';
+import { shellWord } from '@moult/operator/internal';
 import { execa } from 'execa';
 import { findOnPath } from './on-path.js';
 

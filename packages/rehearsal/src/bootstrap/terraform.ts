@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { chmod, mkdir, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { formatPlatform } from '@moult/operator/provider-cache';
+import { formatPlatform } from '@moult/operator/internal/provider-cache';
 import { execa } from 'execa';
 import { unzipSync } from 'fflate';
 import { condaFolder, type CondaPackage, findMicromamba, installFromCondaForge } from './conda-forge.js';

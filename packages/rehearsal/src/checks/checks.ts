@@ -1,5 +1,5 @@
-import { type Check, hasTerms, intervalsOf, type QuorumSeen, type TrafficSeen } from '@moult/report';
-import { hasLeader, type Plan } from '@moult/rolling-upgrade';
+import { type Check, hasTerms, intervalsOf, type QuorumSeen, type TrafficSeen } from '@moult/report/internal';
+import { hasLeader, type Plan } from '@moult/rolling-upgrade/internal';
 import type { Evidence } from './evidence.js';
 import { samplingCheck, clientsActiveCheck } from './clients-active.js';
 import { configurationCheck } from './configuration.js';

@@ -1,5 +1,5 @@
-import type { Check } from '@moult/report';
-import { type Entry, secondsText } from '@moult/rolling-upgrade';
+import type { Check } from '@moult/report/internal';
+import { type Entry, secondsText } from '@moult/rolling-upgrade/internal';
 import { defaultSampling, type QuorumSample } from '../traffic/sampler.js';
 import type { TrafficRecord } from '../traffic/traffic.js';
 

@@ -1,4 +1,4 @@
-import type { Check } from '@moult/report';
+import type { Check } from '@moult/report/internal';
 import type { QuorumSample } from '../traffic/sampler.js';
 
 const name = 'no member left or joined the cluster';

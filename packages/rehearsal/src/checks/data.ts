@@ -1,12 +1,12 @@
+import { judge } from '@moult/history-checker';
 import {
   findingSentence,
   isAcknowledgedWrite,
-  judge,
   type Operation,
   violationSentence,
-} from '@moult/history-checker';
-import { defaultLimits, type Limits } from '@moult/history-checker';
-import type { Check } from '@moult/report';
+} from '@moult/history-checker/internal';
+import { defaultLimits, type Limits } from '@moult/history-checker/internal';
+import type { Check } from '@moult/report/internal';
 import type { ReadBack } from '../traffic/read-back.js';
 
 // The names of the two data checks. The report's headline looks the checks up by these names.

@@ -1,4 +1,4 @@
-import type { Check } from '@moult/report';
+import type { Check } from '@moult/report/internal';
 import type { DetachSeen } from './evidence.js';
 
 const name = 'no volume was detached by force';

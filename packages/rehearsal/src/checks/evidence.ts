@@ -6,7 +6,7 @@ import type {
   ReportParts,
   TerraformCall,
   TerraformChange,
-} from '@moult/report';
+} from '@moult/report/internal';
 import type { ScriptedWorkload } from '@moult/service';
 import type { AskedSpeed } from './speed.js';
 import type { ReadBack } from '../traffic/read-back.js';

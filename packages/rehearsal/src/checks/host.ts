@@ -1,4 +1,4 @@
-import type { Check, Stretch } from '@moult/report';
+import type { Check, Stretch } from '@moult/report/internal';
 import { type HostSeen, seconds, waitsIn } from '../host/waits.js';
 
 /** Reports how long each process waited for the host's CPU or disk. Empty if nothing could be measured. Pure. */

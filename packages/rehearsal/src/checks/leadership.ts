@@ -1,4 +1,4 @@
-import type { Check, QuorumSeen } from '@moult/report';
+import type { Check, QuorumSeen } from '@moult/report/internal';
 import { describeWaits } from '../host/waits.js';
 import { type SpeedRules, describeBusyHost } from './speed.js';
 

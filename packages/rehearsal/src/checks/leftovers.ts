@@ -1,4 +1,4 @@
-import type { Check } from '@moult/report';
+import type { Check } from '@moult/report/internal';
 import type { Leftovers } from '../leftovers/leftovers.js';
 
 const name = 'no resources are left over';

@@ -1,5 +1,5 @@
-import { isAcknowledgedWrite } from '@moult/history-checker';
-import type { Check } from '@moult/report';
+import { isAcknowledgedWrite } from '@moult/history-checker/internal';
+import type { Check } from '@moult/report/internal';
 import type { ReadBack } from '../traffic/read-back.js';
 import type { TrafficRecord } from '../traffic/traffic.js';
 

@@ -1,4 +1,4 @@
-import type { Check } from '@moult/report';
+import type { Check } from '@moult/report/internal';
 import type { Evidence } from './evidence.js';
 
 const name = 'the data written before the upgrade is on every member';

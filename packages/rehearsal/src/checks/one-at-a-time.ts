@@ -1,5 +1,5 @@
-import type { Check } from '@moult/report';
-import { type Entry, hasLeader, type Plan } from '@moult/rolling-upgrade';
+import type { Check } from '@moult/report/internal';
+import { type Entry, hasLeader, type Plan } from '@moult/rolling-upgrade/internal';
 import { absencesOf, computeToleranceMs } from '../traffic/absences.js';
 import type { QuorumSample } from '../traffic/sampler.js';
 

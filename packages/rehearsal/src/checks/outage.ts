@@ -1,5 +1,5 @@
-import { type Interval, longestGaps, silences } from '@moult/history-checker';
-import type { Check, TrafficSeen } from '@moult/report';
+import { type Interval, longestGaps, silences } from '@moult/history-checker/internal';
+import type { Check, TrafficSeen } from '@moult/report/internal';
 import { seconds } from '../host/waits.js';
 import type { TrafficRecord } from '../traffic/traffic.js';
 import { judgeOverBudget, type SpeedRules, type Timed } from './speed.js';

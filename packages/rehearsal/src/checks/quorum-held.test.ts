@@ -1,6 +1,6 @@
-import type { Operation } from '@moult/history-checker';
-import type { QuorumSeen, Stretch } from '@moult/report';
-import type { Entry } from '@moult/rolling-upgrade';
+import type { Operation } from '@moult/history-checker/internal';
+import type { QuorumSeen, Stretch } from '@moult/report/internal';
+import type { Entry } from '@moult/rolling-upgrade/internal';
 import { beforeAll, expect, test } from 'vitest';
 import type { Evidence } from './evidence.js';
 import { simulateEvidence } from '../test-support/material.js';

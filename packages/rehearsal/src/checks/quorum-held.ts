@@ -1,6 +1,6 @@
-import { silences } from '@moult/history-checker';
-import type { Check, QuorumSeen, Stretch } from '@moult/report';
-import { type Entry, type Plan, quorumOf } from '@moult/rolling-upgrade';
+import { silences } from '@moult/history-checker/internal';
+import type { Check, QuorumSeen, Stretch } from '@moult/report/internal';
+import { type Entry, type Plan, quorumOf } from '@moult/rolling-upgrade/internal';
 import { seconds } from '../host/waits.js';
 import { computeToleranceMs } from '../traffic/absences.js';
 import { voterCounts } from '../traffic/quorum-summary.js';

@@ -1,6 +1,6 @@
-import { type FinalReads, isAcknowledgedWrite, type Operation } from '@moult/history-checker';
-import type { Check } from '@moult/report';
-import { clockText } from '@moult/rolling-upgrade';
+import { type FinalReads, isAcknowledgedWrite, type Operation } from '@moult/history-checker/internal';
+import type { Check } from '@moult/report/internal';
+import { clockText } from '@moult/rolling-upgrade/internal';
 import type { ReadBack } from '../traffic/read-back.js';
 
 /** The evidence for judging the rehearsal of a service without a leader. */

@@ -1,5 +1,5 @@
-import type { Check } from '@moult/report';
-import type { Plan } from '@moult/rolling-upgrade';
+import type { Check } from '@moult/report/internal';
+import type { Plan } from '@moult/rolling-upgrade/internal';
 import type { QuorumSample } from '../traffic/sampler.js';
 
 /** The nodes that a rehearsal samples: in a resize, those that are members throughout. Pure. */

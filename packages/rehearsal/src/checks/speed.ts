@@ -1,5 +1,5 @@
-import { type Check, replacementsOf, type Stretch } from '@moult/report';
-import type { Entry } from '@moult/rolling-upgrade';
+import { type Check, replacementsOf, type Stretch } from '@moult/report/internal';
+import type { Entry } from '@moult/rolling-upgrade/internal';
 import { parties, type Wait, type WaitSummary, waitsIn, describeWaits } from '../host/waits.js';
 import type { ClientsResult } from '../clients/messages.js';
 import { standstills } from '../traffic/observable-gaps.js';

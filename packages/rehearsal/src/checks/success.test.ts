@@ -1,4 +1,4 @@
-import type { Operation } from '@moult/history-checker';
+import type { Operation } from '@moult/history-checker/internal';
 import { expect, test } from 'vitest';
 import type { TrafficRecord } from '../traffic/traffic.js';
 import { clientsActiveCheck } from './clients-active.js';

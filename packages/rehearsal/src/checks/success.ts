@@ -1,5 +1,5 @@
-import { isAcknowledgedWrite, type Operation } from '@moult/history-checker';
-import type { Check, Stretch } from '@moult/report';
+import { isAcknowledgedWrite, type Operation } from '@moult/history-checker/internal';
+import type { Check, Stretch } from '@moult/report/internal';
 import { defaultTraffic } from '../traffic/slots.js';
 import type { TrafficRecord } from '../traffic/traffic.js';
 import { type SpeedRules, describeBusyHost } from './speed.js';

@@ -1,5 +1,5 @@
-import type { Check } from '@moult/report';
-import { clockText } from '@moult/rolling-upgrade';
+import type { Check } from '@moult/report/internal';
+import { clockText } from '@moult/rolling-upgrade/internal';
 import type { QuorumSample } from '../traffic/sampler.js';
 
 const path = 'members moved to the new version one by one, and none reverted';

@@ -11,18 +11,11 @@ import {
   type Tag,
   type TagSpecification,
 } from '@aws-sdk/client-ec2';
-import {
-  dial,
-  type HostKey,
-  readHostKeys,
-  removeResource,
-  type SshSession,
-  tagKeys,
-  withTimeout,
-} from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
-import { tagList } from '@moult/image-builder';
-import { type ClusterSession, sshRoute, type SshRouteRequest } from '@moult/operator';
+import { dial, readHostKeys } from '@moult/aws';
+import { type HostKey, removeResource, type SshSession, tagKeys, withTimeout } from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import { tagList } from '@moult/image-builder/internal';
+import { type ClusterSession, sshRoute, type SshRouteRequest } from '@moult/operator/internal';
 import type { ClientCredentials, ClusterConnection, WorkloadConnection } from '@moult/service';
 
 /** The addresses and host keys of an instance in the clients' security group. */

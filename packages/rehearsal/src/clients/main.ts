@@ -1,8 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { setPriority } from 'node:os';
-import { closeClients, expectBucketOwner, newClients } from '@moult/aws';
-import { openForObservation, type ObservedCluster, sshRoute } from '@moult/operator';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { newClients } from '@moult/aws';
+import { closeClients, expectBucketOwner } from '@moult/aws/internal';
+import { openForObservation, type ObservedCluster, sshRoute } from '@moult/operator/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import type { ServiceDefinition } from '@moult/service';
 import { type HostOrder, HostWatch } from '../host/host-watch.js';
 import { nothingMeasured } from '../host/waits.js';

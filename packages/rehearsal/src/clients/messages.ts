@@ -1,4 +1,4 @@
-import type { CloudAccess, ClusterTarget, SshRouteRequest } from '@moult/operator';
+import type { CloudAccess, ClusterTarget, SshRouteRequest } from '@moult/operator/internal';
 import type { HostOrder } from '../host/host-watch.js';
 import type { HostSeen } from '../host/waits.js';
 import type { DescriptionSource } from '../service/load-service.js';

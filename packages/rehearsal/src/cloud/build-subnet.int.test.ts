@@ -1,6 +1,7 @@
 import { DescribeRouteTablesCommand, DescribeSubnetsCommand, DescribeVpcsCommand } from '@aws-sdk/client-ec2';
-import { closeClients, listResources, newClients } from '@moult/aws';
-import { Waits } from '@moult/image-builder';
+import { newClients } from '@moult/aws';
+import { closeClients, listResources } from '@moult/aws/internal';
+import { Waits } from '@moult/image-builder/internal';
 import { LocalCloud } from '@moult/local-cloud';
 import { expect, onTestFinished, test } from 'vitest';
 import { provideBothImages } from '../rehearse/both-images.js';

@@ -21,8 +21,8 @@ import {
   resourceKinds,
   tagKeys,
   zonesWith,
-} from '@moult/aws';
-import { tagList } from '@moult/image-builder';
+} from '@moult/aws/internal';
+import { tagList } from '@moult/image-builder/internal';
 import type { RehearsalCloud } from './rehearsal-cloud.js';
 
 /** The subnet in which a rehearsal builds its images. Disposal deletes what was created for it in an account. */

@@ -1,13 +1,8 @@
 import { join } from 'node:path';
-import { type Clients, thisProcess } from '@moult/aws';
-import {
-  build,
-  type BuildEvent,
-  type BuildResult,
-  type BuildSettings,
-  type LoadedDefinition,
-} from '@moult/image-builder';
-import type { ImageFacts } from '@moult/report';
+import { type Clients, thisProcess } from '@moult/aws/internal';
+import { build } from '@moult/image-builder';
+import type { BuildEvent, BuildResult, BuildSettings, LoadedDefinition } from '@moult/image-builder/internal';
+import type { ImageFacts } from '@moult/report/internal';
 import { home } from './workspace.js';
 
 /** The inputs of an image build, apart from the definition. */

@@ -1,6 +1,7 @@
-import { type Clients, closeClients, newClients } from '@moult/aws';
+import { newClients } from '@moult/aws';
+import { type Clients, closeClients } from '@moult/aws/internal';
 import { LocalCloud } from '@moult/local-cloud';
-import { accessFrom, accessTo, type CloudAccess, type CopySource } from '@moult/operator';
+import { accessFrom, accessTo, type CloudAccess, type CopySource } from '@moult/operator/internal';
 import { type Account, openAccount } from '../account/account.js';
 import { imageStore, reportsFolder } from './workspace.js';
 

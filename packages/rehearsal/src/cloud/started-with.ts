@@ -1,4 +1,4 @@
-import { childEnvironment } from '@moult/operator';
+import { childEnvironment } from '@moult/operator/internal';
 
 type Variables = Readonly<Record<string, string | undefined>>;
 

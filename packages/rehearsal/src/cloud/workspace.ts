@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { variable } from '@moult/aws';
+import { variable } from '@moult/aws/internal';
 
 /** The workspace's root folder, or its counterpart in the installed package. */
 export const workspace: string = resolve(import.meta.dirname, '../../../..');

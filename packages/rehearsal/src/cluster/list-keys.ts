@@ -1,4 +1,4 @@
-import { errorMessage } from '@moult/rolling-upgrade';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { readReplicas } from './read-replicas.js';
 import type { ReadBack } from '../traffic/read-back.js';
 import { storedValue } from '../workload/script-writer.js';

@@ -1,7 +1,7 @@
 import { DescribeInstancesCommand, type Instance } from '@aws-sdk/client-ec2';
-import { type Clients, tagKeys } from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
-import type { NodeSeen } from '@moult/report';
+import { type Clients, tagKeys } from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import type { NodeSeen } from '@moult/report/internal';
 import type { ClusterConnection } from '@moult/service';
 import type { RehearsedService } from '../rehearsed-service.js';
 

@@ -1,4 +1,4 @@
-import type { Held } from '@moult/history-checker';
+import type { Held } from '@moult/history-checker/internal';
 import type { KvTarget } from '@moult/service';
 import { processClock } from '../traffic/clock.js';
 import { type ReadBack, readBack } from '../traffic/read-back.js';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { findUnderReplicatedKeys } from '../checks/replicas.js';
 import type { ReadBack } from '../traffic/read-back.js';
 

@@ -1,6 +1,11 @@
-import { tagKeys } from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
-import { type ClusterSession, openForObservation, sshRoute, type SshRouteRequest } from '@moult/operator';
+import { tagKeys } from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import {
+  type ClusterSession,
+  openForObservation,
+  sshRoute,
+  type SshRouteRequest,
+} from '@moult/operator/internal';
 import { requireCapability, type WorkloadConnection } from '@moult/service';
 import { launchClientsMachine, withApplication } from '../clients/clients-machine.js';
 import type { ClusterRoute } from '../clients/messages.js';

@@ -1,5 +1,6 @@
-import type { ClusterDescription } from '@moult/cluster-stack';
-import type { LocalCloud, MachineSummary } from '@moult/local-cloud';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import type { LocalCloud } from '@moult/local-cloud';
+import type { MachineSummary } from '@moult/local-cloud/internal';
 import Docker from 'dockerode';
 
 /**

@@ -1,4 +1,4 @@
-import type { Stretch } from '@moult/report';
+import type { Stretch } from '@moult/report/internal';
 
 /** The labels for waits that belong to no node: those of the clients' process, the upgrade engine, the disk and the whole host. */
 export const parties = {

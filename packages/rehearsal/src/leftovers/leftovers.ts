@@ -1,4 +1,4 @@
-import { errorMessage } from '@moult/rolling-upgrade';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 
 /** The result of searching for leftover resources after the cleanup. */
 export type Leftovers =

@@ -1,5 +1,5 @@
 import type { S3Client } from '@aws-sdk/client-s3';
-import { listObjects } from '@moult/aws';
+import { listObjects } from '@moult/aws/internal';
 
 /** Lists an environment's leftover Terraform state, journals, pinned host keys and leases in the state bucket. */
 export async function listStateLeftovers(

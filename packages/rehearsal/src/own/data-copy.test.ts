@@ -1,5 +1,5 @@
-import type { ClusterSession } from '@moult/operator';
-import type { ClusterCommands } from '@moult/operator/cluster';
+import type { ClusterSession } from '@moult/operator/internal';
+import type { ClusterCommands } from '@moult/operator/internal/cluster';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { runProgram } from '../rehearse/program.js';
 import { configOf } from '../request/config-of.js';

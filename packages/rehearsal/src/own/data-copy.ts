@@ -1,5 +1,5 @@
 import type { ClusterRelease } from '@moult/cli';
-import type { CopySource } from '@moult/operator';
+import type { CopySource } from '@moult/operator/internal';
 import { requireCapability } from '@moult/service';
 import type { RehearsedService } from '../rehearsed-service.js';
 

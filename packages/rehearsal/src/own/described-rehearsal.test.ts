@@ -1,6 +1,6 @@
 // @module-tag programs
 import { join } from 'node:path';
-import { findDescriptionDigest, type OpenThrowaway, readRehearsalRecord } from '@moult/operator';
+import { findDescriptionDigest, type OpenThrowaway, readRehearsalRecord } from '@moult/operator/internal';
 import { expect, test, vi } from 'vitest';
 import { readRequest, type RehearsalRequest } from '../request/request.js';
 import { chooseCommands } from '../scenario/commands.js';

@@ -2,9 +2,9 @@
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Clients } from '@moult/aws';
-import { type BuildResult, type LoadedDefinition, Waits } from '@moult/image-builder';
-import { moultBuild, readRehearsalRecord, recipeDigest } from '@moult/operator';
+import type { Clients } from '@moult/aws/internal';
+import { type BuildResult, type LoadedDefinition, Waits } from '@moult/image-builder/internal';
+import { moultBuild, readRehearsalRecord, recipeDigest } from '@moult/operator/internal';
 import { expect, test, vi } from 'vitest';
 import { provideBothImages } from '../rehearse/both-images.js';
 import { runProgram } from '../rehearse/program.js';

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { listServices, rehearseAdoptedCluster } from '@moult/cli';
+import { listServices, rehearseAdoptedCluster } from '@moult/cli/internal';
 import { BuildRefused } from '@moult/image-builder';
 import {
   ConfigUnreadable,
@@ -12,8 +12,8 @@ import {
   type ResolvedCluster,
   selectCluster,
   shellWord,
-} from '@moult/operator';
-import { findProjectFolder } from '@moult/operator/flags';
+} from '@moult/operator/internal';
+import { findProjectFolder } from '@moult/operator/internal/flags';
 import { CommandFailed } from '@moult/service';
 import { hasWorkload } from '../checks/checks.js';
 import type { RehearsalRequest } from '../request/request.js';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { loadClusters, type OpenThrowaway } from '@moult/operator';
+import { loadClusters, type OpenThrowaway } from '@moult/operator/internal';
 import { expect, test } from 'vitest';
 import { ProjectFolder } from '../test-support/project-folder.js';
 import { withOwnName } from './own-sessions.js';

@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { readOwnDescription } from '@moult/cli';
+import { readOwnDescription } from '@moult/cli/internal';
 import {
   type ClusterSession,
   type CommandHints,
@@ -8,7 +8,7 @@ import {
   type KeptEnvironment,
   type OpenThrowaway,
   shellWord,
-} from '@moult/operator';
+} from '@moult/operator/internal';
 import { nodeArgumentsFor } from '../cloud/workspace.js';
 import type { RehearsedService } from '../rehearsed-service.js';
 import { formatCommand, type RehearsalRequest, rehearseAs } from '../request/request.js';

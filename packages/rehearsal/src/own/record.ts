@@ -3,8 +3,8 @@ import {
   removeRehearsalRecord,
   type ResolvedCluster,
   writeRehearsalRecord,
-} from '@moult/operator';
-import type { RunReport } from '@moult/report';
+} from '@moult/operator/internal';
+import type { RunReport } from '@moult/report/internal';
 import type { RehearsalResult } from '../report/result.js';
 
 /** A rehearsed change to a cluster definition, and where to write the record of the rehearsal that `apply` can require. */

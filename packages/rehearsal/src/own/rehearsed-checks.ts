@@ -1,4 +1,4 @@
-import { type DefinedCluster, parseChecks } from '@moult/operator';
+import { type DefinedCluster, parseChecks } from '@moult/operator/internal';
 import { CommandFailed } from '@moult/service';
 
 /**

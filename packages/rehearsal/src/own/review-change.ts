@@ -4,7 +4,7 @@ import {
   findMixedEdits,
   noMembersSeen,
   refusedEdits,
-} from '@moult/operator';
+} from '@moult/operator/internal';
 import { CommandFailed, requireCapability } from '@moult/service';
 import type { Scenario } from '../scenario/scenario.js';
 import type { Start } from './start.js';

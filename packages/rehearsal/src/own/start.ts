@@ -1,4 +1,4 @@
-import { listServices } from '@moult/cli';
+import { listServices } from '@moult/cli/internal';
 import {
   type ClusterSession,
   type ClusterSource,
@@ -9,9 +9,9 @@ import {
   readCopySource,
   runningSource,
   sources,
-} from '@moult/operator';
-import { processFrontend, withProvisioned } from '@moult/operator/cluster';
-import { errorMessage } from '@moult/rolling-upgrade';
+} from '@moult/operator/internal';
+import { processFrontend, withProvisioned } from '@moult/operator/internal/cluster';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { exportRevision, findRevision, hasFile, type Revision } from './revision.js';
 

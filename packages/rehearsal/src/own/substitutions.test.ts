@@ -1,4 +1,4 @@
-import type { ResolvedCluster } from '@moult/operator';
+import type { ResolvedCluster } from '@moult/operator/internal';
 import { expect, test } from 'vitest';
 import { rehearsedRollout, substitute } from './substitutions.js';
 

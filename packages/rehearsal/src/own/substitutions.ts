@@ -1,4 +1,4 @@
-import type { CopySource, ResolvedCluster } from '@moult/operator';
+import type { CopySource, ResolvedCluster } from '@moult/operator/internal';
 
 /** A cluster definition after a rehearsal has replaced the parts that it cannot run. */
 export interface Substituted {

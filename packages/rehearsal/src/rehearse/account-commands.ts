@@ -1,4 +1,5 @@
-import { closeClients, newClients } from '@moult/aws';
+import { newClients } from '@moult/aws';
+import { closeClients } from '@moult/aws/internal';
 import {
   accessFrom,
   confirmer,
@@ -8,7 +9,7 @@ import {
   onSignals,
   preflight,
   terminalOf,
-} from '@moult/operator';
+} from '@moult/operator/internal';
 import { CommandFailed } from '@moult/service';
 import { reportsFolder } from '../cloud/workspace.js';
 import { hintsOf } from '../own/own-sessions.js';

@@ -1,6 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
-import type { Clients } from '@moult/aws';
-import { BuildRefused, type BuildResult, type LoadedDefinition, Waits } from '@moult/image-builder';
+import type { Clients } from '@moult/aws/internal';
+import { BuildRefused } from '@moult/image-builder';
+import { type BuildResult, type LoadedDefinition, Waits } from '@moult/image-builder/internal';
 import { expect, test } from 'vitest';
 import type { BuildParts } from '../cloud/images.js';
 import type { RehearsalCloud } from '../cloud/rehearsal-cloud.js';

@@ -1,14 +1,14 @@
 import { freemem } from 'node:os';
 import type { ClusterRelease } from '@moult/cli';
+import { BuildRefused } from '@moult/image-builder';
 import {
   type BuildEvent,
-  BuildRefused,
   type BuildResult,
   type LoadedDefinition,
   originOf,
   stepsAsWaits,
-} from '@moult/image-builder';
-import { secondsText } from '@moult/rolling-upgrade';
+} from '@moult/image-builder/internal';
+import { secondsText } from '@moult/rolling-upgrade/internal';
 import { openBuildSubnet } from '../cloud/build-subnet.js';
 import { type BuildParts, provideImage } from '../cloud/images.js';
 import type { RehearsalCloud } from '../cloud/rehearsal-cloud.js';

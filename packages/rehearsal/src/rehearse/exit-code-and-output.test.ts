@@ -1,4 +1,4 @@
-import type { Operation } from '@moult/history-checker';
+import type { Operation } from '@moult/history-checker/internal';
 import { CommandFailed } from '@moult/service';
 import { expect, test } from 'vitest';
 import { forced, buildJudgedResult } from '../test-support/judged-result.js';

@@ -1,5 +1,5 @@
-import { noOutcome, type SavedOutcome } from '@moult/operator/errors';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { noOutcome, type SavedOutcome } from '@moult/operator/internal/errors';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type Reason, reasonLines } from '@moult/service';
 import { type Leftovers, describeLeftovers } from '../leftovers/leftovers.js';
 import type { RehearsalOutcome } from '../report/outcome-schema.js';

@@ -1,4 +1,5 @@
-import { judge, type Operation, parseFinalReads } from '@moult/history-checker';
+import { judge } from '@moult/history-checker';
+import { type Operation, parseFinalReads } from '@moult/history-checker/internal';
 import { expect, test } from 'vitest';
 import { printFinalReads } from './final-reads.js';
 

@@ -1,4 +1,4 @@
-import type { FinalReads } from '@moult/history-checker';
+import type { FinalReads } from '@moult/history-checker/internal';
 
 /** Formats the members' final values for the history checker's `--members` option. Pure. */
 export function printFinalReads(members: FinalReads): string {

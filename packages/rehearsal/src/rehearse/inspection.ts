@@ -1,6 +1,7 @@
 import { writeFile } from 'node:fs/promises';
-import { clusterInstances, readHostKeys } from '@moult/aws';
-import { type KeptEnvironment, shellWord } from '@moult/operator';
+import { readHostKeys } from '@moult/aws';
+import { clusterInstances } from '@moult/aws/internal';
+import { type KeptEnvironment, shellWord } from '@moult/operator/internal';
 import type { RehearsalCloud } from '../cloud/rehearsal-cloud.js';
 import { failureLines } from './exit-code-and-output.js';
 import type { RehearsalResult } from '../report/result.js';

@@ -6,7 +6,7 @@ import { foundFile } from '../cloud/workspace.js';
 if (existsSync(foundFile)) process.loadEnvFile(foundFile);
 process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true';
 
-const { commandEnvironment } = await import('@moult/aws');
+const { commandEnvironment } = await import('@moult/aws/internal');
 const { runProgram } = await import('./program.js');
 const { confirmCost: agree, cleanUp } = await import('./account-commands.js');
 const { rehearseInTerminal } = await import('./in-terminal.js');

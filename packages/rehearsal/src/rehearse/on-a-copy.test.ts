@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { neverInterrupted, type OpenThrowaway } from '@moult/operator';
-import { runReportSchema } from '@moult/report';
+import { neverInterrupted, type OpenThrowaway } from '@moult/operator/internal';
+import { runReportSchema } from '@moult/report/internal';
 import { expect, test } from 'vitest';
 import type { Evidence } from '../checks/evidence.js';
 import { readRequest } from '../request/request.js';

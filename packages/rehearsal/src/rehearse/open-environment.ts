@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { Interrupts, openThrowaway, OpenThrowaway, SessionOptions } from '@moult/operator';
+import type { Interrupts, openThrowaway, OpenThrowaway, SessionOptions } from '@moult/operator/internal';
 import type { RehearsalCloud } from '../cloud/rehearsal-cloud.js';
 import { copyLimits } from '../own/data-copy.js';
 import { hintsOf, withOwnName } from '../own/own-sessions.js';

@@ -1,4 +1,4 @@
-import { neverInterrupted } from '@moult/operator';
+import { neverInterrupted } from '@moult/operator/internal';
 import { expect, test } from 'vitest';
 import { wrapOptionalQueries } from './open-questions.js';
 

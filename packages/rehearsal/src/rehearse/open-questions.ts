@@ -1,5 +1,5 @@
-import type { ClusterSession } from '@moult/operator';
-import { errorMessage } from '@moult/rolling-upgrade';
+import type { ClusterSession } from '@moult/operator/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 
 /** Runs a query that may fail; null if it did. */
 type Ask = <Value>(what: string, ask: () => Promise<Value>) => Promise<Value | null>;

@@ -1,6 +1,6 @@
 import type { ClusterRelease } from '@moult/cli';
-import type { Interrupts, Throwaway } from '@moult/operator';
-import type { ImageFacts } from '@moult/report';
+import type { Interrupts, Throwaway } from '@moult/operator/internal';
+import type { ImageFacts } from '@moult/report/internal';
 import { imageFacts } from '../cloud/images.js';
 import type { RehearsalCloud } from '../cloud/rehearsal-cloud.js';
 import type { Show } from '../show/show.js';

@@ -4,7 +4,7 @@ import {
   outcomeFileVariable,
   recordOutput,
   writeOutcomeFile,
-} from '@moult/operator/errors';
+} from '@moult/operator/internal/errors';
 import { Command, CommanderError } from 'commander';
 import type { Invoked, Subject, TypedOptions } from '../own/own-rehearsal.js';
 import { scenarios } from '../scenario/scenarios.js';

@@ -1,4 +1,4 @@
-import { secondsText } from '@moult/rolling-upgrade';
+import { secondsText } from '@moult/rolling-upgrade/internal';
 import type { QuorumAnswer } from '@moult/service';
 import type { Voters } from '../scenario/scenario.js';
 import { type LiveStatus, rateMs } from '../watch/live-status.js';

@@ -1,6 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type ClusterSession, prepareForBackup, readStackDescription, type Throwaway } from '@moult/operator';
-import type { NodeFacts, NodeSeen } from '@moult/report';
+import {
+  type ClusterSession,
+  prepareForBackup,
+  readStackDescription,
+  type Throwaway,
+} from '@moult/operator/internal';
+import type { NodeFacts, NodeSeen } from '@moult/report/internal';
 import type { ClientsResult } from '../clients/messages.js';
 import { type ClientsProcess, forkClients, trafficKeyPrefix } from '../clients/start-clients.js';
 import { type NodeQuery, observeNodes } from '../cluster/node-facts.js';

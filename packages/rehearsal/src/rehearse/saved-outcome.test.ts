@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { outcomeFileVariable, readOutcomeFile, reportOutcome } from '@moult/operator/errors';
+import { outcomeFileVariable, readOutcomeFile, reportOutcome } from '@moult/operator/internal/errors';
 import { CommandFailed } from '@moult/service';
 import { expect, onTestFinished, test } from 'vitest';
 import { buildJudgedResult, forced } from '../test-support/judged-result.js';

@@ -6,8 +6,8 @@ import {
   type ReportVerdict,
   type RunReport,
   splitAbsences,
-} from '@moult/report';
-import { secondsText, spanText } from '@moult/rolling-upgrade';
+} from '@moult/report/internal';
+import { secondsText, spanText } from '@moult/rolling-upgrade/internal';
 import type { JudgedOutcome } from '../report/outcome-schema.js';
 import type { JudgedResult } from '../report/result.js';
 

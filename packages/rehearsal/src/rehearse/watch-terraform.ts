@@ -1,5 +1,5 @@
-import { type ClusterSession, withAppliedChanges } from '@moult/operator';
-import type { TerraformCall } from '@moult/report';
+import { type ClusterSession, withAppliedChanges } from '@moult/operator/internal';
+import type { TerraformCall } from '@moult/report/internal';
 import type { Evidence } from '../checks/evidence.js';
 
 /** Collects what Terraform changes in a session that has these listeners, and when it runs. */

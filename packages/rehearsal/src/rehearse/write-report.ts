@@ -1,7 +1,8 @@
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { printHistory } from '@moult/history-checker';
-import { printReport, renderHtml, type RunReport } from '@moult/report';
+import { printHistory } from '@moult/history-checker/internal';
+import { renderHtml } from '@moult/report';
+import { printReport, type RunReport } from '@moult/report/internal';
 import type { Leftovers } from '../leftovers/leftovers.js';
 import type { Evidence } from '../checks/evidence.js';
 import type { PhaseTime } from '../show/show.js';

@@ -1,4 +1,4 @@
-import type { Operation } from '@moult/history-checker';
+import type { Operation } from '@moult/history-checker/internal';
 import { beforeAll, expect, test } from 'vitest';
 import { busyHost, verdictOf } from '../test-support/controls.js';
 import { lastValues, simulateEvidence, onEveryMember } from '../test-support/material.js';

@@ -1,11 +1,11 @@
+import { reportOf } from '@moult/report';
 import {
   type Check,
   intervalsOf,
   replacementsOf,
-  reportOf,
   type ReportParts,
   type RunReport,
-} from '@moult/report';
+} from '@moult/report/internal';
 import { hasWorkload, safetyChecks, speedChecks } from '../checks/checks.js';
 import { leftoversCheck } from '../checks/leftovers.js';
 import { listSampledNodes } from '../checks/resize.js';

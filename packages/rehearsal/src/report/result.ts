@@ -1,4 +1,4 @@
-import type { RunReport } from '@moult/report';
+import type { RunReport } from '@moult/report/internal';
 import type { Leftovers } from '../leftovers/leftovers.js';
 import type { JudgedOutcome } from './outcome-schema.js';
 

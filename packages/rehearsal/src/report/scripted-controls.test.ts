@@ -1,5 +1,6 @@
-import { isAcknowledgedWrite, type Operation } from '@moult/history-checker';
-import { headlineOf, parseReport, printReport, renderHtml, type RunReport } from '@moult/report';
+import { isAcknowledgedWrite, type Operation } from '@moult/history-checker/internal';
+import { parseReport, renderHtml } from '@moult/report';
+import { headlineOf, printReport, type RunReport } from '@moult/report/internal';
 import { expect, test } from 'vitest';
 import type { Evidence } from '../checks/evidence.js';
 import { verdictOf } from '../test-support/controls.js';

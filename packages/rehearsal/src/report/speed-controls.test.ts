@@ -1,5 +1,5 @@
-import type { Operation } from '@moult/history-checker';
-import { replacementsOf } from '@moult/report';
+import type { Operation } from '@moult/history-checker/internal';
+import { replacementsOf } from '@moult/report/internal';
 import { beforeAll, expect, test } from 'vitest';
 import { downTimes } from '../checks/speed.js';
 import { type HostSeen, parties } from '../host/waits.js';

@@ -1,4 +1,4 @@
-import type { Config } from '@moult/operator';
+import type { Config } from '@moult/operator/internal';
 import type { Scenario } from '../scenario/scenario.js';
 import type { RehearsedService } from '../rehearsed-service.js';
 import { shortBakes } from './environment.js';

@@ -1,6 +1,6 @@
-import { type ClusterSession, machineDescription, toolVersions } from '@moult/operator';
-import { defaultSettings, settingsSchema } from '@moult/rolling-upgrade';
-import type { Environment } from '@moult/report';
+import { type ClusterSession, machineDescription, toolVersions } from '@moult/operator/internal';
+import { defaultSettings, settingsSchema } from '@moult/rolling-upgrade/internal';
+import type { Environment } from '@moult/report/internal';
 import type { Bakes } from '@moult/service';
 import type { RehearsalCloud } from '../cloud/rehearsal-cloud.js';
 import { formatCommand, type RehearsalRequest } from './request.js';

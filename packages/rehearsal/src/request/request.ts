@@ -1,5 +1,5 @@
-import { packageCommand } from '@moult/aws';
-import { nodeCountSchema } from '@moult/cluster-stack';
+import { packageCommand } from '@moult/aws/internal';
+import { nodeCountSchema } from '@moult/cluster-stack/internal';
 import { z } from 'zod';
 import { rehearsals } from '../service/built-in.js';
 import { defaultRehearsal, rehearsalNames } from '../service/rehearsals.js';

@@ -1,5 +1,6 @@
 import { EC2Client } from '@aws-sdk/client-ec2';
-import type { Fault, LocalCloud } from '@moult/local-cloud';
+import type { LocalCloud } from '@moult/local-cloud';
+import type { Fault } from '@moult/local-cloud/internal';
 import { expect, test } from 'vitest';
 import { faultsSince, hitCheck, machinesCheck } from './api-faults.js';
 import { staleCheck, watchStale } from './stale-watch.js';

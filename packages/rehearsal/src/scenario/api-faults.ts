@@ -1,5 +1,6 @@
-import type { Fault, LocalCloud } from '@moult/local-cloud';
-import type { Check } from '@moult/report';
+import type { LocalCloud } from '@moult/local-cloud';
+import type { Fault } from '@moult/local-cloud/internal';
+import type { Check } from '@moult/report/internal';
 import type { RunRead } from '../watch/journal.js';
 import { runToEnd } from './command-end.js';
 import { createdOnceCheck, listCreated } from './created-once.js';

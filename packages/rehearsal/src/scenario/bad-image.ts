@@ -1,6 +1,6 @@
-import type { ClusterSession } from '@moult/operator';
-import type { Check } from '@moult/report';
-import type { Entry } from '@moult/rolling-upgrade';
+import type { ClusterSession } from '@moult/operator/internal';
+import type { Check } from '@moult/report/internal';
+import type { Entry } from '@moult/rolling-upgrade/internal';
 import { runToEnd, describeCommandEnd } from './command-end.js';
 import type { RunRead } from '../watch/journal.js';
 import { type ScenarioResult, runOf, type Scenario, type ScenarioContext } from './scenario.js';

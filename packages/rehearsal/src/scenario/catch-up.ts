@@ -1,7 +1,7 @@
 import { tmpdir } from 'node:os';
-import { poll } from '@moult/aws';
-import { noMembersSeen } from '@moult/operator';
-import type { ServiceSeen } from '@moult/rolling-upgrade';
+import { poll } from '@moult/aws/internal';
+import { noMembersSeen } from '@moult/operator/internal';
+import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
 import { watchCluster } from '../cluster/watched-cluster.js';
 import type { ScenarioContext } from './scenario.js';
 

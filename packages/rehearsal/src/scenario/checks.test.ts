@@ -1,4 +1,4 @@
-import type { Entry } from '@moult/rolling-upgrade';
+import type { Entry } from '@moult/rolling-upgrade/internal';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { beforeAll, expect, test } from 'vitest';
 import { judgeEvidence, buildRehearsalReport } from '../report/rehearsal-report.js';

@@ -1,4 +1,4 @@
-import { type ClusterSession, neverInterrupted } from '@moult/operator';
+import { type ClusterSession, neverInterrupted } from '@moult/operator/internal';
 import { CommandFailed } from '@moult/service';
 import { expect, test } from 'vitest';
 import { runToEnd } from './command-end.js';

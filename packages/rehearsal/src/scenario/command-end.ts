@@ -1,5 +1,5 @@
-import type { ClusterSession } from '@moult/operator';
-import { errorMessage } from '@moult/rolling-upgrade';
+import type { ClusterSession } from '@moult/operator/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type ExitCode } from '@moult/service';
 
 /** A command's exit code and error message. */

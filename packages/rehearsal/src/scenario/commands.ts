@@ -1,6 +1,12 @@
 import type { ClusterRelease } from '@moult/cli';
-import { type ClusterSession, type CopySource, create, rollback, upgradeWithBackup } from '@moult/operator';
-import type { ClusterCommands } from '@moult/operator/cluster';
+import {
+  type ClusterSession,
+  type CopySource,
+  create,
+  rollback,
+  upgradeWithBackup,
+} from '@moult/operator/internal';
+import type { ClusterCommands } from '@moult/operator/internal/cluster';
 import type { ExitCode } from '@moult/service';
 import type { RehearsedService } from '../rehearsed-service.js';
 import { type DerivedDefinition, runOnDerived } from './derived-cluster.js';

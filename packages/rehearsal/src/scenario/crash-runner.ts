@@ -1,10 +1,11 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { type PollResult, poll } from '@moult/aws';
-import type { ClusterSession } from '@moult/operator';
-import { type Check, type ParsedReport, parseReport } from '@moult/report';
-import type { Entry } from '@moult/rolling-upgrade';
+import { type PollResult, poll } from '@moult/aws/internal';
+import type { ClusterSession } from '@moult/operator/internal';
+import { parseReport } from '@moult/report';
+import type { Check, ParsedReport } from '@moult/report/internal';
+import type { Entry } from '@moult/rolling-upgrade/internal';
 import { prng } from '@moult/rolling-upgrade/simulator';
 import { execa } from 'execa';
 import { sourcesEnvironment } from '../cloud/started-with.js';

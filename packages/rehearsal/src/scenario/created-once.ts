@@ -5,8 +5,8 @@ import {
   type EC2Client,
   type Instance,
 } from '@aws-sdk/client-ec2';
-import { tagKeys } from '@moult/aws';
-import type { Check } from '@moult/report';
+import { tagKeys } from '@moult/aws/internal';
+import type { Check } from '@moult/report/internal';
 import type { RunRead } from '../watch/journal.js';
 
 /** The ids of an environment's EC2 resources, including terminated instances, which EC2 lists for an hour. */

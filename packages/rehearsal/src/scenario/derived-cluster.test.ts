@@ -1,4 +1,4 @@
-import { commandHints, definedConfig } from '@moult/operator';
+import { commandHints, definedConfig } from '@moult/operator/internal';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { ProjectFolder } from '../test-support/project-folder.js';
 import { deriveCluster, type ThrowawayAccess } from './derived-cluster.js';

@@ -1,9 +1,13 @@
 import { dirname } from 'node:path';
-import { builtInServices } from '@moult/cli';
-import type { StackExtras } from '@moult/cluster-stack';
-import type { ClusterSession, ClusterSource, Config, DefinedCluster } from '@moult/operator';
-import { ClusterError } from '@moult/operator/api';
-import { type ClusterCommands, createClusterCommands, processFrontend } from '@moult/operator/cluster';
+import { builtInServices } from '@moult/cli/internal';
+import type { StackExtras } from '@moult/cluster-stack/internal';
+import type { ClusterSession, ClusterSource, Config, DefinedCluster } from '@moult/operator/internal';
+import { ClusterError } from '@moult/operator/internal/api';
+import {
+  type ClusterCommands,
+  createClusterCommands,
+  processFrontend,
+} from '@moult/operator/internal/cluster';
 import type { ExitCode } from '@moult/service';
 import { type DescriptionSource, loadService } from '../service/load-service.js';
 

@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { StartInstancesCommand } from '@aws-sdk/client-ec2';
-import { poll } from '@moult/aws';
+import { poll } from '@moult/aws/internal';
 import type { LocalCloud } from '@moult/local-cloud';
-import type { ClusterSession } from '@moult/operator';
-import type { Check } from '@moult/report';
-import { type Entry, errorMessage } from '@moult/rolling-upgrade';
+import type { ClusterSession } from '@moult/operator/internal';
+import type { Check } from '@moult/report/internal';
+import { type Entry, errorMessage } from '@moult/rolling-upgrade/internal';
 import { faultsSince, machinesCheck } from './api-faults.js';
 import { waitForCatchUp } from './catch-up.js';
 import { runToEnd } from './command-end.js';

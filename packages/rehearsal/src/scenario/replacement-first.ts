@@ -1,5 +1,5 @@
-import type { Check } from '@moult/report';
-import type { Entry } from '@moult/rolling-upgrade';
+import type { Check } from '@moult/report/internal';
+import type { Entry } from '@moult/rolling-upgrade/internal';
 import type { RunRead } from '../watch/journal.js';
 
 const before = ['launch', 'test-replacement'] as const;

@@ -1,4 +1,4 @@
-import type { ClusterSession } from '@moult/operator';
+import type { ClusterSession } from '@moult/operator/internal';
 import { expect, test } from 'vitest';
 import { breakService } from '../service/never-healthy.js';
 import { ProjectFolder } from '../test-support/project-folder.js';

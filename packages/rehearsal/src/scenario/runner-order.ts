@@ -1,4 +1,4 @@
-import type { ClusterSession } from '@moult/operator';
+import type { ClusterSession } from '@moult/operator/internal';
 import type { DerivedDefinition, ThrowawayAccess } from './derived-cluster.js';
 
 /** The instructions for a runner in another process, which it receives as JSON. Its AWS credentials are in its environment. */

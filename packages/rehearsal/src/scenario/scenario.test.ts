@@ -1,4 +1,4 @@
-import { type ClusterSession, neverInterrupted } from '@moult/operator';
+import { type ClusterSession, neverInterrupted } from '@moult/operator/internal';
 import { NoSuchKey, S3Client } from '@aws-sdk/client-s3';
 import { expect, test } from 'vitest';
 import type { RunRead } from '../watch/journal.js';

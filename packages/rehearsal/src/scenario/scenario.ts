@@ -1,9 +1,9 @@
 import type { ClusterRelease } from '@moult/cli';
 import type { LocalCloud } from '@moult/local-cloud';
-import type { Check, ExpectedEnd, ReportParts } from '@moult/report';
-import type { ClusterDescription } from '@moult/cluster-stack';
-import type { ClusterSession } from '@moult/operator';
-import { errorMessage } from '@moult/rolling-upgrade';
+import type { Check, ExpectedEnd, ReportParts } from '@moult/report/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import type { ClusterSession } from '@moult/operator/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import type { RehearsedCommands } from './commands.js';
 import type { RehearsedService } from '../rehearsed-service.js';
 import type { RunWatch } from '../watch/run-watch.js';

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { paginateDescribeInstances, type EC2Client } from '@aws-sdk/client-ec2';
 import type { LocalCloud } from '@moult/local-cloud';
-import type { Check } from '@moult/report';
+import type { Check } from '@moult/report/internal';
 
 /** The interval between DescribeInstances calls (ms). It is short enough to catch a stale response, which persists for 1.5 s on average. */
 const everyMs = 200;

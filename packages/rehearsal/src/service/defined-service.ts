@@ -1,5 +1,6 @@
-import { builtInServices, type ClusterRelease } from '@moult/cli';
-import type { LoadedDefinition } from '@moult/image-builder';
+import type { ClusterRelease } from '@moult/cli';
+import { builtInServices } from '@moult/cli/internal';
+import type { LoadedDefinition } from '@moult/image-builder/internal';
 import {
   type ClusterSource,
   type DefinedCluster,
@@ -9,7 +10,7 @@ import {
   imageDefinition,
   noMembersSeen,
   type ResolvedCluster,
-} from '@moult/operator';
+} from '@moult/operator/internal';
 import { requireCapability, type ServiceDefinition } from '@moult/service';
 import { home } from '../cloud/workspace.js';
 import type { RehearsedService, VersionRehearsal } from '../rehearsed-service.js';

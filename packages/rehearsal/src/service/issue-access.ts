@@ -1,4 +1,4 @@
-import { access, type ClusterSession } from '@moult/operator';
+import { access, type ClusterSession } from '@moult/operator/internal';
 import type { ClientCredentials } from '@moult/service';
 
 /** Runs `access issue` for the keys of the rehearsal, and returns the issued files by name. */

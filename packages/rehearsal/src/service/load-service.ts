@@ -1,5 +1,5 @@
-import { builtInServices, listServices } from '@moult/cli';
-import { findDescriptionDigest } from '@moult/operator';
+import { builtInServices, listServices } from '@moult/cli/internal';
+import { findDescriptionDigest } from '@moult/operator/internal';
 import { CommandFailed, type ServiceDefinition } from '@moult/service';
 
 /** Identifies the description of a rehearsed service, so that another process can load it. */

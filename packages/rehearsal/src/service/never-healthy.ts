@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import type { LoadedDefinition } from '@moult/image-builder';
-import type { ClusterSource } from '@moult/operator';
+import type { LoadedDefinition } from '@moult/image-builder/internal';
+import type { ClusterSource } from '@moult/operator/internal';
 
 /** A systemd drop-in that makes a service start and stay active, but never respond. */
 const silent = '[Service]\nType=exec\nExecStart=\nExecStart=/bin/sleep infinity\n';

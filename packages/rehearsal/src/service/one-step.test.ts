@@ -1,4 +1,4 @@
-import type { BuildResult } from '@moult/image-builder';
+import type { BuildResult } from '@moult/image-builder/internal';
 import { expect, test } from 'vitest';
 import { followsAnother, limitToOneStep } from './one-step.js';
 import { loadRehearsal } from './rehearsals.js';

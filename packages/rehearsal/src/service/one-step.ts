@@ -1,5 +1,5 @@
 import type { ClusterRelease } from '@moult/cli';
-import { type BuildResult, type LoadedDefinition, withServiceVersion } from '@moult/image-builder';
+import { type BuildResult, type LoadedDefinition, withServiceVersion } from '@moult/image-builder/internal';
 
 /** Whether this image's service version depends on that of the starting image. */
 export function followsAnother({ definition }: LoadedDefinition): boolean {

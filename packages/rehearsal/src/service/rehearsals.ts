@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import type { ClusterRelease } from '@moult/cli';
-import { type LoadedDefinition, loadDefinition } from '@moult/image-builder';
+import { loadDefinition } from '@moult/image-builder';
+import type { LoadedDefinition } from '@moult/image-builder/internal';
 import {
   requireCapability,
   type ScriptedWorkload,

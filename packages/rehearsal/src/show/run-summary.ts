@@ -1,5 +1,5 @@
-import { leadershipOf, printedPlan } from '@moult/operator';
-import { type Fact, nodeOfSubject, type ServiceSeen, type StepName } from '@moult/rolling-upgrade';
+import { leadershipOf, printedPlan } from '@moult/operator/internal';
+import { type Fact, nodeOfSubject, type ServiceSeen, type StepName } from '@moult/rolling-upgrade/internal';
 
 /** The steps that appear in the short output, each with a function that formats its line from the step's result text. */
 const milestones: Partial<Record<StepName, (says: string) => string>> = {

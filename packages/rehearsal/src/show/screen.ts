@@ -1,4 +1,4 @@
-import { terminalLine, type Wait, Waits } from '@moult/image-builder';
+import { terminalLine, type Wait, Waits } from '@moult/image-builder/internal';
 import type { Now, PhasePart, PhaseTime, Show } from './show.js';
 
 /** The part of an output stream that a screen uses. */

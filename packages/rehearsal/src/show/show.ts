@@ -1,4 +1,4 @@
-import type { Waits } from '@moult/image-builder';
+import type { Waits } from '@moult/image-builder/internal';
 
 /** The live status of a rehearsal. */
 export interface Now {

@@ -1,4 +1,4 @@
-import type { CopySource } from '@moult/operator';
+import type { CopySource } from '@moult/operator/internal';
 
 const image = { name: 'etcd', version: 'v1', digest: null, base: null, sources: [] };
 

@@ -1,6 +1,6 @@
-import type { Operation } from '@moult/history-checker';
+import type { Operation } from '@moult/history-checker/internal';
 import { type Faults, prng, Scenario, simRules } from '@moult/rolling-upgrade/simulator';
-import type { NodeSeen } from '@moult/report';
+import type { NodeSeen } from '@moult/report/internal';
 import { nothingMeasured } from '../host/waits.js';
 import type { Evidence } from '../checks/evidence.js';
 import { defaultSampling, type QuorumSample } from '../traffic/sampler.js';

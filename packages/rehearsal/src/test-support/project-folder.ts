@@ -1,8 +1,8 @@
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { listServices } from '@moult/cli';
-import { type DefinedCluster, definedCluster, loadClusters, selectCluster } from '@moult/operator';
+import { listServices } from '@moult/cli/internal';
+import { type DefinedCluster, definedCluster, loadClusters, selectCluster } from '@moult/operator/internal';
 import { execa } from 'execa';
 import { onTestFinished } from 'vitest';
 import { toolEnvironment } from '../cloud/started-with.js';

@@ -1,5 +1,5 @@
 import type { LocalCloud } from '@moult/local-cloud';
-import type { Interrupts, OpenThrowaway } from '@moult/operator';
+import type { Interrupts, OpenThrowaway } from '@moult/operator/internal';
 import type { RehearsalCloud } from '../cloud/rehearsal-cloud.js';
 import { plainUpgrade } from '../scenario/upgrade.js';
 import { loadRehearsal } from '../service/rehearsals.js';

@@ -1,5 +1,5 @@
-import type { Stretch } from '@moult/report';
-import type { Plan } from '@moult/rolling-upgrade';
+import type { Stretch } from '@moult/report/internal';
+import type { Plan } from '@moult/rolling-upgrade/internal';
 import type { QuorumSample } from './sampler.js';
 
 /**

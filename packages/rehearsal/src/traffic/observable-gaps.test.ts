@@ -1,4 +1,4 @@
-import type { Operation } from '@moult/history-checker';
+import type { Operation } from '@moult/history-checker/internal';
 import { expect, test } from 'vitest';
 import { observableGaps, longestObservable } from './observable-gaps.js';
 import type { TrafficRecord } from './traffic.js';

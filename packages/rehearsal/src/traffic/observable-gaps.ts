@@ -1,4 +1,4 @@
-import { type Silence, silences } from '@moult/history-checker';
+import { type Silence, silences } from '@moult/history-checker/internal';
 import type { TrafficRecord } from './traffic.js';
 
 /** A write pause, and the part of it in which the clients were able to receive a response (ms). */

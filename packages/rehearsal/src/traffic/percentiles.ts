@@ -1,4 +1,4 @@
-import type { Latencies } from '@moult/report';
+import type { Latencies } from '@moult/report/internal';
 
 /** The value that the given share of a sorted list does not exceed (nearest rank); null for an empty list. */
 export function percentile(sorted: readonly number[], share: number): number | null {

@@ -1,4 +1,4 @@
-import type { Operation } from '@moult/history-checker';
+import type { Operation } from '@moult/history-checker/internal';
 import type { Answer, Found, KvTarget } from '@moult/service';
 import type { TrafficClock } from './clock.js';
 import type { Slot } from './slots.js';

@@ -5,7 +5,7 @@ import {
   type LeaderTerm,
   type Stretch,
   type VoterCount,
-} from '@moult/report';
+} from '@moult/report/internal';
 import { absencesOf } from './absences.js';
 import type { QuorumSample } from './sampler.js';
 

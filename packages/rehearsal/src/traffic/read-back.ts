@@ -1,4 +1,4 @@
-import type { FinalReads } from '@moult/history-checker';
+import type { FinalReads } from '@moult/history-checker/internal';
 import type { Answer, Found, KvTarget } from '@moult/service';
 import type { TrafficClock } from './clock.js';
 import { runWithDeadline } from './within.js';

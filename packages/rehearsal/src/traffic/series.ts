@@ -1,5 +1,5 @@
-import { isAcknowledgedWrite, type Operation, type Schedule } from '@moult/history-checker';
-import type { TrafficBucket } from '@moult/report';
+import { isAcknowledgedWrite, type Operation, type Schedule } from '@moult/history-checker/internal';
+import type { TrafficBucket } from '@moult/report/internal';
 import { ascending, percentile } from './percentiles.js';
 
 /** About as many buckets as the report's chart can show. */

@@ -1,4 +1,4 @@
-import type { Operation } from '@moult/history-checker';
+import type { Operation } from '@moult/history-checker/internal';
 import { describe, expect, test } from 'vitest';
 import { percentile } from './percentiles.js';
 import { summariseTraffic } from './summary.js';

@@ -1,13 +1,13 @@
+import { measureAvailability } from '@moult/history-checker';
 import {
   type Availability,
   type Interval,
   isAcknowledgedWrite,
   longestGaps,
-  measureAvailability,
   type Operation,
   silences,
-} from '@moult/history-checker';
-import type { TrafficCounts, TrafficGroup, TrafficSeen, TrafficVerdict } from '@moult/report';
+} from '@moult/history-checker/internal';
+import type { TrafficCounts, TrafficGroup, TrafficSeen, TrafficVerdict } from '@moult/report/internal';
 import { latenciesOf } from './percentiles.js';
 import { seriesOf } from './series.js';
 import type { GroupName } from './slots.js';

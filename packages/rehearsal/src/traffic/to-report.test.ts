@@ -1,11 +1,5 @@
-import {
-  intervalsOf,
-  parseReport,
-  printReport,
-  replacementsOf,
-  reportOf,
-  type RunReport,
-} from '@moult/report';
+import { parseReport, reportOf } from '@moult/report';
+import { intervalsOf, printReport, replacementsOf, type RunReport } from '@moult/report/internal';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
 import { summariseQuorum } from './quorum-summary.js';

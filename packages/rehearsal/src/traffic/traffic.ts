@@ -1,4 +1,4 @@
-import type { Operation, Schedule } from '@moult/history-checker';
+import type { Operation, Schedule } from '@moult/history-checker/internal';
 import type { KvTarget } from '@moult/service';
 import { performOperation, type LastRead } from './perform-operation.js';
 import type { TrafficClock } from './clock.js';

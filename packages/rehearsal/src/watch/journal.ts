@@ -1,6 +1,7 @@
-import { type RunRecord, S3CurrentRun, S3Journal } from '@moult/aws';
-import { type ClusterSession, currentRun } from '@moult/operator';
-import type { Entry, Plan } from '@moult/rolling-upgrade';
+import { S3Journal } from '@moult/aws';
+import { type RunRecord, S3CurrentRun } from '@moult/aws/internal';
+import { type ClusterSession, currentRun } from '@moult/operator/internal';
+import type { Entry, Plan } from '@moult/rolling-upgrade/internal';
 
 /** A run of a cluster with its whole journal. */
 export interface RunRead {

@@ -1,4 +1,4 @@
-import type { Entry, Fact } from '@moult/rolling-upgrade';
+import type { Entry, Fact } from '@moult/rolling-upgrade/internal';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
 import { RunWatch } from './run-watch.js';

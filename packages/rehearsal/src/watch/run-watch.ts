@@ -1,4 +1,4 @@
-import type { Entry, Fact } from '@moult/rolling-upgrade';
+import type { Entry, Fact } from '@moult/rolling-upgrade/internal';
 
 /** The upgrade steps from which a node may go down at any moment. Before them, its old instance serves normally. */
 const goingDown: readonly string[] = ['hand-over', 'take-down'];

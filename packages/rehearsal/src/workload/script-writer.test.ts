@@ -1,6 +1,7 @@
 import type { Readable } from 'node:stream';
-import type { CommandExit } from '@moult/aws';
-import { isAcknowledgedWrite, measureAvailability } from '@moult/history-checker';
+import type { CommandExit } from '@moult/aws/internal';
+import { measureAvailability } from '@moult/history-checker';
+import { isAcknowledgedWrite } from '@moult/history-checker/internal';
 import { expect, test } from 'vitest';
 import { standstills } from '../traffic/observable-gaps.js';
 import { FakeClock } from '../traffic/test-support/fake-clock.js';

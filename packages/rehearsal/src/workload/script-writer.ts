@@ -1,7 +1,7 @@
 import { EventEmitter, once } from 'node:events';
 import { PassThrough } from 'node:stream';
-import type { Operation } from '@moult/history-checker';
-import { errorMessage } from '@moult/rolling-upgrade';
+import type { Operation } from '@moult/history-checker/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import type { TrafficClock } from '../traffic/clock.js';
 import { defaultTraffic } from '../traffic/slots.js';
 import type { TrafficRecord, Withheld } from '../traffic/traffic.js';

@@ -1,4 +1,4 @@
-import type { CommandExit, SshSession } from '@moult/aws';
+import type { CommandExit, SshSession } from '@moult/aws/internal';
 import type { ClientCredentials, WorkloadScripts } from '@moult/service';
 
 /** A session on the clients' machine. */

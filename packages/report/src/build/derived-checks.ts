@@ -1,4 +1,4 @@
-import { type Plan, quorumOf, secondsText } from '@moult/rolling-upgrade';
+import { type Plan, quorumOf, secondsText } from '@moult/rolling-upgrade/internal';
 import type { BeforeAfter, NodeRow } from '../model/node-row.js';
 import type { QuorumSeen } from '../model/quorum.js';
 import type { Check } from '../model/verdict.js';

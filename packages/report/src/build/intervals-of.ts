@@ -1,4 +1,4 @@
-import type { Entry } from '@moult/rolling-upgrade';
+import type { Entry } from '@moult/rolling-upgrade/internal';
 import { stepsTaken } from './steps-taken.js';
 
 /** A named time span to which a write pause can be attributed, in the history checker's format. */

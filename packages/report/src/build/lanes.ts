@@ -1,4 +1,4 @@
-import type { Plan, StepName } from '@moult/rolling-upgrade';
+import type { Plan, StepName } from '@moult/rolling-upgrade/internal';
 import type { Lane, Phase, Span } from '../model/timeline.js';
 import type { StepTaken } from './steps-taken.js';
 

@@ -1,4 +1,4 @@
-import type { Entry, Fact } from '@moult/rolling-upgrade';
+import type { Entry, Fact } from '@moult/rolling-upgrade/internal';
 
 /** A journal fact that halts, pauses, resumes, aborts or finishes a run. */
 export type PhaseFact = Extract<

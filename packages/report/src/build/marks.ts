@@ -1,4 +1,4 @@
-import { type Entry, nodeOfSubject } from '@moult/rolling-upgrade';
+import { type Entry, nodeOfSubject } from '@moult/rolling-upgrade/internal';
 import type { Mark } from '../model/timeline.js';
 
 /** An injected fault, to be shown on the timeline. */

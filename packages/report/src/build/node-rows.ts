@@ -1,4 +1,4 @@
-import type { Entry, Plan } from '@moult/rolling-upgrade';
+import type { Entry, Plan } from '@moult/rolling-upgrade/internal';
 import type { NodeRow } from '../model/node-row.js';
 import type { QuorumSeen } from '../model/quorum.js';
 import type { StepTaken } from './steps-taken.js';

@@ -1,4 +1,4 @@
-import { type Entry, type Plan, deadlinesOf, nodeOfSubject } from '@moult/rolling-upgrade';
+import { type Entry, type Plan, deadlinesOf, nodeOfSubject } from '@moult/rolling-upgrade/internal';
 import type { Changed, ImageFacts, TerraformChange } from '../model/change.js';
 import type { Environment } from '../model/environment.js';
 import type { Stretch } from '../model/instants.js';

@@ -1,4 +1,4 @@
-import type { Entry } from '@moult/rolling-upgrade';
+import type { Entry } from '@moult/rolling-upgrade/internal';
 import type { RunReport } from '../model/report.js';
 import type { RunCheck } from '../model/run-check.js';
 

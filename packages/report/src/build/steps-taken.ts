@@ -1,4 +1,4 @@
-import { type Entry, type Fact, nodeOfSubject } from '@moult/rolling-upgrade';
+import { type Entry, type Fact, nodeOfSubject } from '@moult/rolling-upgrade/internal';
 import type { Span } from '../model/timeline.js';
 
 /** One attempt of a step on a node or on the cluster, according to the journal. */

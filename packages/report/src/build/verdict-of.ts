@@ -1,4 +1,4 @@
-import { type Entry, nodeOfSubject } from '@moult/rolling-upgrade';
+import { type Entry, nodeOfSubject } from '@moult/rolling-upgrade/internal';
 import type { Environment } from '../model/environment.js';
 import type { TrafficSeen } from '../model/traffic.js';
 import type { Cause, Check, ReportVerdict } from '../model/verdict.js';

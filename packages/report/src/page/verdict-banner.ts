@@ -1,4 +1,4 @@
-import { dateTimeText } from '@moult/rolling-upgrade';
+import { dateTimeText } from '@moult/rolling-upgrade/internal';
 import { headlineOf } from '../headline.js';
 import type { RunReport } from '../model/report.js';
 import type { Cause, ReportVerdict } from '../model/verdict.js';

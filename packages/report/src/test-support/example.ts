@@ -1,4 +1,4 @@
-import type { Plan } from '@moult/rolling-upgrade';
+import type { Plan } from '@moult/rolling-upgrade/internal';
 import { type Faults, prng, Scenario, simRules } from '@moult/rolling-upgrade/simulator';
 import { intervalsOf, replacementsOf } from '../build/intervals-of.js';
 import type { ReportParts } from '../build/report-of.js';

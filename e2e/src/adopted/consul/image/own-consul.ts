@@ -1,4 +1,4 @@
-import { debianConsul } from '@moult/consul-images/shared-2';
+import { debianConsul } from '@moult/consul-images/internal';
 import type { ImageDefinitionInput } from '@moult/image-builder';
 
 /**

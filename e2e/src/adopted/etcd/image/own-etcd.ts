@@ -1,4 +1,4 @@
-import { debianEtcd } from '@moult/etcd-images/shared-2';
+import { debianEtcd } from '@moult/etcd-images/internal';
 import type { ImageDefinitionInput } from '@moult/image-builder';
 
 /**

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { shippedDescriptions } from '@moult/described-service/files';
+import { shippedDescriptions } from '@moult/described-service/internal/files';
 import type { ImageDefinitionInput } from '@moult/image-builder';
 import { parse } from 'yaml';
 import { z } from 'zod';

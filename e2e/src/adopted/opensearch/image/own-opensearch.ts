@@ -1,4 +1,5 @@
-import type { CondaBuild, ImageDefinitionInput } from '@moult/image-builder';
+import type { ImageDefinitionInput } from '@moult/image-builder';
+import type { CondaBuild } from '@moult/image-builder/internal';
 
 /** Defines an OpenSearch image as a user would build it. Debian 13 has Java 21, which OpenSearch 3 requires. */
 export function ownOpenSearch(version: string, build: Omit<CondaBuild, 'package'>): ImageDefinitionInput {

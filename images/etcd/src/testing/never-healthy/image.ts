@@ -1,5 +1,6 @@
 import type { ImageDefinitionInput } from '@moult/image-builder';
-import { debianEtcd, etcdImage } from '../../../recipe/index.js';
+import { debianEtcd } from '../../../recipe/etcd-sources.js';
+import { etcdImage } from '../../../recipe/index.js';
 
 const good = etcdImage({
   version: 'v2-never-healthy',

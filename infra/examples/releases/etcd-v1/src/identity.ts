@@ -1,4 +1,5 @@
-import { packageOf, type ReleaseToLoad } from '@moult/cli/program';
+import { packageOf } from '@moult/cli/program';
+import type { ReleaseToLoad } from '@moult/cli/internal/program';
 
 /** The release's name, package and image, which the command needs before it loads the release. */
 export const identity: Omit<ReleaseToLoad, 'load'> = {

@@ -1,7 +1,7 @@
 import { CreateTagsCommand, DescribeImagesCommand } from '@aws-sdk/client-ec2';
 import { etcd } from '@moult/etcd-probe/service';
 import { expectReason, Laboratory, phrases, scripts, settingsWith } from '@moult/laboratory';
-import { clusterValues } from '@moult/operator';
+import { clusterValues } from '@moult/operator/internal';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
 const { v2 } = scripts.etcd;

@@ -1,7 +1,7 @@
 import { ModifyVolumeCommand } from '@aws-sdk/client-ec2';
 import { etcd } from '@moult/etcd-probe/service';
 import { Laboratory, scripts } from '@moult/laboratory';
-import { clusterValues } from '@moult/operator';
+import { clusterValues } from '@moult/operator/internal';
 import { expect, test } from 'vitest';
 
 const { v2 } = scripts.etcd;

@@ -1,6 +1,7 @@
-import { etcd, etcdMember } from '@moult/etcd-probe/service';
+import { etcd } from '@moult/etcd-probe/service';
+import { etcdMember } from '@moult/etcd-probe/internal';
 import { killsAround, Laboratory, scripts } from '@moult/laboratory';
-import { clusterValues } from '@moult/operator';
+import { clusterValues } from '@moult/operator/internal';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
 const { v1, v2 } = scripts.etcd;

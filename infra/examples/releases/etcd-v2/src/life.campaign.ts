@@ -1,7 +1,8 @@
-import { ClusterSecrets } from '@moult/aws';
-import { etcd, etcdMember } from '@moult/etcd-probe/service';
+import { ClusterSecrets } from '@moult/aws/internal';
+import { etcd } from '@moult/etcd-probe/service';
+import { etcdMember } from '@moult/etcd-probe/internal';
 import { expectReason, Laboratory, phrases, scripts } from '@moult/laboratory';
-import { clusterValues, type ObservedCluster } from '@moult/operator';
+import { clusterValues, type ObservedCluster } from '@moult/operator/internal';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
 const { v1, v2 } = scripts.etcd;

@@ -1,7 +1,8 @@
 import { CreateTagsCommand, DescribeImagesCommand } from '@aws-sdk/client-ec2';
-import { etcd, etcdMember } from '@moult/etcd-probe/service';
+import { etcd } from '@moult/etcd-probe/service';
+import { etcdMember } from '@moult/etcd-probe/internal';
 import { bakerySubnet, imageBuilder, Laboratory, scripts } from '@moult/laboratory';
-import { clusterValues } from '@moult/operator';
+import { clusterValues } from '@moult/operator/internal';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
 const { v2 } = scripts.etcd;

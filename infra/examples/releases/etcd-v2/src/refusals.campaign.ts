@@ -1,7 +1,8 @@
 import { CreateTagsCommand, DescribeImagesCommand } from '@aws-sdk/client-ec2';
-import { etcd, etcdMember } from '@moult/etcd-probe/service';
+import { etcd } from '@moult/etcd-probe/service';
+import { etcdMember } from '@moult/etcd-probe/internal';
 import { expectReason, Laboratory, phrases, scripts, settingsWith, type TypedEnd } from '@moult/laboratory';
-import { clusterValues } from '@moult/operator';
+import { clusterValues } from '@moult/operator/internal';
 import type { Reason } from '@moult/service';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ByHand } from './testing/by-hand.js';

@@ -1,7 +1,8 @@
-import { ClusterSecrets } from '@moult/aws';
-import { etcd, etcdMember } from '@moult/etcd-probe/service';
+import { ClusterSecrets } from '@moult/aws/internal';
+import { etcd } from '@moult/etcd-probe/service';
+import { etcdMember } from '@moult/etcd-probe/internal';
 import { Laboratory, phrases, scripts, type TypedEnd } from '@moult/laboratory';
-import type { ObservedCluster } from '@moult/operator';
+import type { ObservedCluster } from '@moult/operator/internal';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ByHand } from './testing/by-hand.js';
 import { OwnClient } from './testing/own-client.js';

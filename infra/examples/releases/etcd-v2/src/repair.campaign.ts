@@ -1,7 +1,7 @@
 import { TerminateInstancesCommand } from '@aws-sdk/client-ec2';
 import { etcd } from '@moult/etcd-probe/service';
 import { expectHalt, expectReason, Laboratory, scripts, settingsWith } from '@moult/laboratory';
-import { clusterValues } from '@moult/operator';
+import { clusterValues } from '@moult/operator/internal';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
 // These tests depend on each other, and run in order.

@@ -1,7 +1,7 @@
-import { ClusterSecrets, listResources } from '@moult/aws';
+import { ClusterSecrets, listResources } from '@moult/aws/internal';
 import { etcd } from '@moult/etcd-probe/service';
 import { expectReason, Laboratory, scripts } from '@moult/laboratory';
-import { clusterValues } from '@moult/operator';
+import { clusterValues } from '@moult/operator/internal';
 import { expect, test } from 'vitest';
 
 const { v1, v2 } = scripts.etcd;

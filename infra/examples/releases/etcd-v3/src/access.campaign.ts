@@ -1,4 +1,4 @@
-import { etcdMember } from '@moult/etcd-probe/service';
+import { etcdMember } from '@moult/etcd-probe/internal';
 import { type Application, type Laboratory, phrases, scripts } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { applicationWith, type Issued } from './testing/application.js';

@@ -1,7 +1,7 @@
 import { type Application, expectReasons, type Laboratory, phrases, scripts } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { etcdService as etcd } from '@moult/etcd-probe';
-import { etcdMember } from '@moult/etcd-probe/service';
+import { etcdService as etcd } from '@moult/etcd-probe/internal';
+import { etcdMember } from '@moult/etcd-probe/internal';
 import { applicationWith, type Issued } from './testing/application.js';
 import { writeByLibrary } from './testing/client-library.js';
 import { openLaboratory } from './testing/open-laboratory.js';

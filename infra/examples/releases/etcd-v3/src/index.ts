@@ -1,7 +1,8 @@
 import type { ClusterRelease } from '@moult/cli';
 import { synthesiseCluster } from '@moult/cluster-stack';
-import { etcd, etcdClientPorts } from '@moult/etcd-probe/service';
-import { infraEtcdV2 } from '@moult/infra-etcd-v2';
+import { etcd } from '@moult/etcd-probe/service';
+import { etcdClientPorts } from '@moult/etcd-probe/internal';
+import { infraEtcdV2 } from '@moult/infra-etcd-v2/internal';
 import { identity } from './identity.js';
 
 /**

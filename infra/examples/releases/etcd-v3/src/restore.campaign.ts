@@ -1,6 +1,6 @@
 import { etcd } from '@moult/etcd-probe/service';
 import { expectReason, phrases, scripts } from '@moult/laboratory';
-import { clusterValues } from '@moult/operator';
+import { clusterValues } from '@moult/operator/internal';
 import { expect, test } from 'vitest';
 import { applicationWith, type Issued } from './testing/application.js';
 import { openLaboratory } from './testing/open-laboratory.js';

@@ -1,6 +1,7 @@
 import type { ClusterRelease } from '@moult/cli';
 import { synthesiseCluster } from '@moult/cluster-stack';
-import { postgres, postgresClientPorts } from '@moult/postgres-probe/service';
+import { postgres } from '@moult/postgres-probe/service';
+import { postgresClientPorts } from '@moult/postgres-probe/internal';
 import { identity } from './identity.js';
 
 /** PostgreSQL 15.18 on Debian 12, from image v1. The release is frozen: a test compares its Terraform with a golden file. */

@@ -1,4 +1,4 @@
-import { ClusterSecrets } from '@moult/aws';
+import { ClusterSecrets } from '@moult/aws/internal';
 import {
   Application,
   expectReasons,
@@ -8,8 +8,9 @@ import {
   scripts,
   type TypedEnd,
 } from '@moult/laboratory';
-import { clusterValues } from '@moult/operator';
-import { postgres, postgresMember } from '@moult/postgres-probe/service';
+import { clusterValues } from '@moult/operator/internal';
+import { postgres } from '@moult/postgres-probe/service';
+import { postgresMember } from '@moult/postgres-probe/internal';
 import type { ClusterConnection } from '@moult/service';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 

@@ -10,7 +10,7 @@ import {
   seenOfPostgres,
   writeToPostgres,
 } from '@moult/laboratory';
-import { clusterValues } from '@moult/operator';
+import { clusterValues } from '@moult/operator/internal';
 import { postgres } from '@moult/postgres-probe/service';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { plant } from './testing/planted.js';

@@ -1,4 +1,5 @@
-import { consul, consulMember } from '@moult/consul-probe/service';
+import { consul } from '@moult/consul-probe/service';
+import { consulMember } from '@moult/consul-probe/internal';
 import {
   type Application,
   bakerySubnet,

@@ -1,5 +1,6 @@
 import { CreateTagsCommand } from '@aws-sdk/client-ec2';
-import { consul, consulMember } from '@moult/consul-probe/service';
+import { consul } from '@moult/consul-probe/service';
+import { consulMember } from '@moult/consul-probe/internal';
 import {
   type Application,
   bakerySubnet,

@@ -1,7 +1,8 @@
 import type { ClusterRelease } from '@moult/cli';
 import { synthesiseCluster } from '@moult/cluster-stack';
-import { consul, consulClientPorts } from '@moult/consul-probe/service';
-import { infraV2 } from '@moult/infra-v2';
+import { consul } from '@moult/consul-probe/service';
+import { consulClientPorts } from '@moult/consul-probe/internal';
+import { infraV2 } from '@moult/infra-v2/internal';
 import { identity } from './identity.js';
 
 /**

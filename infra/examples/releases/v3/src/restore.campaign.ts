@@ -8,7 +8,7 @@ import {
   phrases,
   scripts,
 } from '@moult/laboratory';
-import { clusterValues } from '@moult/operator';
+import { clusterValues } from '@moult/operator/internal';
 import { expect, test } from 'vitest';
 import { applicationWith, type Issued } from './testing/application.js';
 

@@ -1,14 +1,14 @@
 import { resolve } from 'node:path';
+import { newClients } from '@moult/aws';
 import {
   callerIdentity,
   type Clients,
   closeClients,
   commandEnvironment,
-  newClients,
   type SshAuth,
   variable,
-} from '@moult/aws';
-import type { Entry } from '@moult/rolling-upgrade';
+} from '@moult/aws/internal';
+import type { Entry } from '@moult/rolling-upgrade/internal';
 import type { Config } from '../../config/config.js';
 import type { CloudAccess } from '../../account/cloud-access.js';
 import { loginToExisting } from '../../account/login.js';

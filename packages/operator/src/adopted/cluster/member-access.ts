@@ -1,5 +1,5 @@
-import { readParameter, variable } from '@moult/aws';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { readParameter, variable } from '@moult/aws/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import {
   type AdoptedConnection,
   type AdoptionSupport,

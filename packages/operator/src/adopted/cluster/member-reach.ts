@@ -1,4 +1,5 @@
-import type { ServiceDriver, ServiceSeen } from '@moult/rolling-upgrade';
+import type { ServiceDriver } from '@moult/rolling-upgrade';
+import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection, Dial, MemberApi, MemberTiming, ServiceDefinition } from '@moult/service';
 import type { MemberAccess } from './member-access.js';
 

@@ -1,5 +1,11 @@
 import { PutObjectCommand, type S3Client } from '@aws-sdk/client-s3';
-import { adoptedEnvironment, type AdoptedNode, listObjects, listRuns, parseRecord } from '@moult/aws';
+import {
+  adoptedEnvironment,
+  type AdoptedNode,
+  listObjects,
+  listRuns,
+  parseRecord,
+} from '@moult/aws/internal';
 import { z } from 'zod';
 import { CommandFailed, type MemberApi } from '@moult/service';
 import { readObject } from '../../account/read-object.js';

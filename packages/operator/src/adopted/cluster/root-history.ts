@@ -1,6 +1,17 @@
 import { PutObjectCommand } from '@aws-sdk/client-s3';
-import { type HostKey, keepUnknownKeys, parseRecord, removeObject, tryParseRecord } from '@moult/aws';
-import { errorMessage, type KnownRoot, type NodeTarget, nodeTargetSchema } from '@moult/rolling-upgrade';
+import {
+  type HostKey,
+  keepUnknownKeys,
+  parseRecord,
+  removeObject,
+  tryParseRecord,
+} from '@moult/aws/internal';
+import {
+  errorMessage,
+  type KnownRoot,
+  type NodeTarget,
+  nodeTargetSchema,
+} from '@moult/rolling-upgrade/internal';
 import { z } from 'zod';
 import { readObject } from '../../account/read-object.js';
 import type { Account } from './account.js';

@@ -1,6 +1,6 @@
 import { PutObjectCommand } from '@aws-sdk/client-s3';
-import { readVia, tryParseRecord } from '@moult/aws';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { readVia, tryParseRecord } from '@moult/aws/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { z } from 'zod';
 import { readObject } from '../../account/read-object.js';
 import type { Account } from './account.js';

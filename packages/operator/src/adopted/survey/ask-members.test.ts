@@ -1,4 +1,4 @@
-import { EtcdRefused } from '@moult/etcd-probe';
+import { EtcdRefused } from '@moult/etcd-probe/internal';
 import { expect, test } from 'vitest';
 import { adoptable } from '../../testing/adopted-account.js';
 import { memberFindings, identityFailure, readersOf } from './ask-members.js';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ServiceSeen } from '@moult/rolling-upgrade';
+import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
 import type { AdoptionSupport, ClusterHealth } from '@moult/service';
 import { connectionOf, memberObserver, type MemberReach } from '../cluster/member-reach.js';
 import type { AdoptableService } from '../cluster/services.js';

@@ -1,4 +1,4 @@
-import type { Companion, CompanionFacts, ServerFacts } from '@moult/aws';
+import type { Companion, CompanionFacts, ServerFacts } from '@moult/aws/internal';
 import type { Finding } from './finding.js';
 
 /**

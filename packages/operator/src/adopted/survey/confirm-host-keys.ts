@@ -1,4 +1,4 @@
-import { fingerprint, type HostKey, type InstanceSurvey, shownHostKey } from '@moult/aws';
+import { fingerprint, type HostKey, type InstanceSurvey, shownHostKey } from '@moult/aws/internal';
 import type { Account } from '../cluster/account.js';
 import { loginFailure, type Target, withoutKeyPair } from './enter-machine.js';
 import type { Finding } from './finding.js';

@@ -5,7 +5,7 @@ import {
   type SshSession,
   SshFailed,
   type SshTarget,
-} from '@moult/aws';
+} from '@moult/aws/internal';
 import type { Account } from '../cluster/account.js';
 import type { Finding } from './finding.js';
 import { instanceLabel } from './instances.js';

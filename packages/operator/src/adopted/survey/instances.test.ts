@@ -1,4 +1,4 @@
-import type { InstanceSelection } from '@moult/aws';
+import type { InstanceSelection } from '@moult/aws/internal';
 import { expect, test } from 'vitest';
 import { instanceSurvey } from '../../testing/surveys.js';
 import { obstacleReasons } from './finding.js';

@@ -1,4 +1,4 @@
-import { type InstanceSelection, type InstanceSurvey, tagKeys, tagOf } from '@moult/aws';
+import { type InstanceSelection, type InstanceSurvey, tagKeys, tagOf } from '@moult/aws/internal';
 import { shellWord } from '../../render/shell-word.js';
 import type { Finding } from './finding.js';
 import type { Reason } from '@moult/service';

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { newLoginKey, parseHostKey } from '@moult/aws';
+import { newLoginKey, parseHostKey } from '@moult/aws/internal';
 import { expect, test } from 'vitest';
 import { keysFound, knownHostsFiles } from './known-host-keys.js';
 

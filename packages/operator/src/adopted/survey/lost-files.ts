@@ -1,4 +1,4 @@
-import { carryLimits, type ServerFacts } from '@moult/aws';
+import { carryLimits, type ServerFacts } from '@moult/aws/internal';
 import type { Finding } from './finding.js';
 
 /** Files that a node would miss on a new root volume. */

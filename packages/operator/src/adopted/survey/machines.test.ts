@@ -1,4 +1,4 @@
-import type { CompanionFacts, MachineFacts, ServerFacts } from '@moult/aws';
+import type { CompanionFacts, MachineFacts, ServerFacts } from '@moult/aws/internal';
 import { expect, test } from 'vitest';
 import { adoptable } from '../../testing/adopted-account.js';
 import { instanceSurvey, machineSurvey } from '../../testing/surveys.js';

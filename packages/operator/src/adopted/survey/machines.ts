@@ -1,4 +1,4 @@
-import type { InstanceSurvey, MachineFacts, ServerFacts } from '@moult/aws';
+import type { InstanceSurvey, MachineFacts, ServerFacts } from '@moult/aws/internal';
 import { unitName } from '../cluster/record.js';
 import type { AdoptableService } from '../cluster/services.js';
 import { judgeCompanionData } from './companions.js';

@@ -1,5 +1,5 @@
-import { travelMs } from '@moult/member-probe';
-import type { Listening } from '@moult/aws';
+import { travelMs } from '@moult/member-probe/internal';
+import type { Listening } from '@moult/aws/internal';
 import type { AdoptionSupport, MemberApi } from '@moult/service';
 import { connectionOf, type MemberReach } from '../cluster/member-reach.js';
 import type { AdoptableService } from '../cluster/services.js';

@@ -1,4 +1,4 @@
-import { runScript, type ServerFacts } from '@moult/aws';
+import { runScript, type ServerFacts } from '@moult/aws/internal';
 import type { Account } from '../cluster/account.js';
 import { memberAccess } from '../cluster/member-access.js';
 import { connectionOf, type MemberReach } from '../cluster/member-reach.js';

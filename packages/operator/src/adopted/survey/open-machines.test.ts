@@ -1,5 +1,5 @@
 // @module-tag programs
-import { SshFailed } from '@moult/aws';
+import { SshFailed } from '@moult/aws/internal';
 import { expect, test } from 'vitest';
 import { adoptedAccount } from '../../testing/adopted-account.js';
 import { instanceSurvey } from '../../testing/surveys.js';

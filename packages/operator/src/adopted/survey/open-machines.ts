@@ -1,4 +1,4 @@
-import { hostKeysShown, type InstanceSurvey, type SshSession } from '@moult/aws';
+import { hostKeysShown, type InstanceSurvey, type SshSession } from '@moult/aws/internal';
 import { sshRoute } from '../../account/ssh-route.js';
 import { hostOf } from '../../account/host-of.js';
 import type { Account } from '../cluster/account.js';

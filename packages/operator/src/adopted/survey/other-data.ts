@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import type { ServerFacts } from '@moult/aws';
+import type { ServerFacts } from '@moult/aws/internal';
 import { shellWord } from '../../render/shell-word.js';
 import type { Finding } from './finding.js';
 

@@ -1,4 +1,4 @@
-import type { ServerFacts } from '@moult/aws';
+import type { ServerFacts } from '@moult/aws/internal';
 import type { AdoptableService } from '../cluster/services.js';
 import type { Finding } from './finding.js';
 

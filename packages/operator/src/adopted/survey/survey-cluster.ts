@@ -6,8 +6,8 @@ import {
   runScript,
   type SshSession,
   surveyInstances,
-} from '@moult/aws';
-import { hasLeader } from '@moult/rolling-upgrade';
+} from '@moult/aws/internal';
+import { hasLeader } from '@moult/rolling-upgrade/internal';
 import type { AdoptionSupport, ClusterHealth } from '@moult/service';
 import { noMembersSeen } from '../../rollout/members.js';
 import type { Account } from '../cluster/account.js';

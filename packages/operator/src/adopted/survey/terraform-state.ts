@@ -1,4 +1,4 @@
-import type { InstanceSurvey } from '@moult/aws';
+import type { InstanceSurvey } from '@moult/aws/internal';
 import { z } from 'zod';
 import { terraformStateSchema } from '../../provisioned/session/terraform-state-schema.js';
 import type { Finding } from './finding.js';

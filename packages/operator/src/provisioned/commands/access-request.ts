@@ -1,4 +1,4 @@
-import { errorMessage } from '@moult/rolling-upgrade';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type AccessWanted } from '@moult/service';
 import { readTextFile } from '../../program/read-text-file.js';
 

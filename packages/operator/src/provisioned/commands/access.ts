@@ -8,7 +8,7 @@ import {
   type AccessStep,
   type ApplicationAccess,
 } from '@moult/service';
-import type { ClusterDescription } from '@moult/cluster-stack';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { isLost, readLostGrant, recordEnd, recordLoginEvent } from '../logins/login-journal.js';
 import { reportDeclined } from '../../program/outcome.js';
 import { type ClusterSession, clusterId, secretsOf } from '../session/cluster-session.js';

@@ -1,6 +1,6 @@
 // @module-tag programs
-import { regionalRole } from '@moult/cluster-stack';
-import { etcdService } from '@moult/etcd-probe';
+import { regionalRole } from '@moult/cluster-stack/internal';
+import { etcdService } from '@moult/etcd-probe/internal';
 import { expect, test } from 'vitest';
 import { clusterNameSchema } from '../../config/cluster-name.js';
 import { mergeConfig } from '../../config/merge.js';

@@ -1,4 +1,4 @@
-import type { Resource } from '@moult/aws';
+import type { Resource } from '@moult/aws/internal';
 import { expect, test } from 'vitest';
 import {
   isInScope,

@@ -5,7 +5,7 @@ import {
   listResources,
   parameterFolders,
   type Resource,
-} from '@moult/aws';
+} from '@moult/aws/internal';
 import { findClusterRoles } from '../stack/cluster-roles.js';
 import { strayStates } from '../stack/stray-states.js';
 

@@ -1,4 +1,4 @@
-import { markEmpty, readFormatStage } from '@moult/aws';
+import { markEmpty, readFormatStage } from '@moult/aws/internal';
 import { CommandFailed, poll } from '@moult/service';
 import { decideAction } from '../../rollout/admit-action.js';
 import type { ProvisionedCluster } from '../rollout/provisioned-cluster.js';

@@ -1,6 +1,6 @@
 import { requireCapability, CommandFailed, type ClusterConnection } from '@moult/service';
-import type { ClusterDescription } from '@moult/cluster-stack';
-import { errorMessage } from '@moult/rolling-upgrade';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { readStackState } from '../session/stack-state.js';
 import { type ClusterSession, stateLocation, clusterId, secretsOf } from '../session/cluster-session.js';
 import { openObservedCluster } from '../rollout/open-run.js';

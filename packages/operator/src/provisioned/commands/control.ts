@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import type { Fact } from '@moult/rolling-upgrade';
+import type { Fact } from '@moult/rolling-upgrade/internal';
 import type { ExitCode } from '@moult/service';
 import { findBlocker } from '../../operations/admit.js';
 import { currentRun, journalOf, runUnderWay } from '../../operations/current-run.js';

@@ -1,4 +1,4 @@
-import type { Entry, RunEvent, StepName } from '@moult/rolling-upgrade';
+import type { Entry, RunEvent, StepName } from '@moult/rolling-upgrade/internal';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
 import { TimeSplit, creationTimeLine, type UnderWay, underWayAfter } from './creation-time.js';

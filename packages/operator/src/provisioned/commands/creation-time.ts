@@ -1,4 +1,4 @@
-import { type RunEvent, secondsText, type StepName } from '@moult/rolling-upgrade';
+import { type RunEvent, secondsText, type StepName } from '@moult/rolling-upgrade/internal';
 
 /** The duration of a creation by phase, in milliseconds. The phases add up to `wholeMs`. */
 export interface CreationTime {

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { ignoreFolder } from '@moult/aws';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { ignoreFolder } from '@moult/aws/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { type AccessIssued, CommandFailed } from '@moult/service';
 import { keepOutOfGit } from '../../rollout/local-files.js';
 

@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { removeObject } from '@moult/aws';
+import { removeObject } from '@moult/aws/internal';
 import { expect, test } from 'vitest';
 import { stateLocation } from '../session/cluster-session.js';
 import type { SavedPlan } from '../terraform/terraform.js';

@@ -7,8 +7,8 @@ import {
   removeResource,
   S3CurrentRun,
   type Resource,
-} from '@moult/aws';
-import type { ClusterDescription, ClusterSpec } from '@moult/cluster-stack';
+} from '@moult/aws/internal';
+import type { ClusterDescription, ClusterSpec } from '@moult/cluster-stack/internal';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { reportDeclined } from '../../program/outcome.js';
 import {

@@ -1,5 +1,5 @@
 // @module-tag programs
-import type { ClusterSecrets } from '@moult/aws';
+import type { ClusterSecrets } from '@moult/aws/internal';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
 import { requireCapability } from '@moult/service';

@@ -1,5 +1,6 @@
 import { CreatePolicyCommand } from '@aws-sdk/client-iam';
-import { adoptedPolicy, type Clients, closeClients, newClients, operatorPolicy } from '@moult/aws';
+import { newClients, operatorPolicy } from '@moult/aws';
+import { adoptedPolicy, type Clients, closeClients } from '@moult/aws/internal';
 import { LocalCloud } from '@moult/local-cloud';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { policyParts } from '../../program/policy-parts.js';

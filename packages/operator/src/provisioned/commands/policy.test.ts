@@ -1,4 +1,4 @@
-import type { PolicyDocument } from '@moult/aws';
+import type { PolicyDocument } from '@moult/aws/internal';
 import { expect, test } from 'vitest';
 import type { SessionOptions } from '../session/open-session.js';
 import { policy } from './policy.js';

@@ -1,13 +1,12 @@
+import { newClients, operatorPolicy } from '@moult/aws';
 import {
   callerIdentity,
   closeClients,
   findSubnets,
-  newClients,
-  operatorPolicy,
   type PolicyDocument,
   withTunnel,
-} from '@moult/aws';
-import { partitionOf } from '@moult/cluster-stack';
+} from '@moult/aws/internal';
+import { partitionOf } from '@moult/cluster-stack/internal';
 import { defaultStateBucket } from '../../account/default-state-bucket.js';
 import { alarmScope } from '../../checks/runner-checks.js';
 import type { SessionOptions } from '../session/open-session.js';

@@ -1,11 +1,5 @@
-import {
-  availableZones,
-  callerIdentity,
-  type Clients,
-  closeClients,
-  newClients,
-  newestBase,
-} from '@moult/aws';
+import { newClients } from '@moult/aws';
+import { availableZones, callerIdentity, type Clients, closeClients, newestBase } from '@moult/aws/internal';
 import type { ExitCode } from '@moult/service';
 import { chooseImage } from '../session/choose-image.js';
 import { readStackState } from '../session/stack-state.js';

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { copyFile, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { packageCommand, variable } from '@moult/aws';
+import { packageCommand, variable } from '@moult/aws/internal';
 import { z } from 'zod';
 import type { Config } from '../../config/config.js';
 import { sources } from '../../config/sources.js';

@@ -7,8 +7,8 @@ import {
   removeResource,
   type Resource,
   unlinkSecurityGroups,
-} from '@moult/aws';
-import { errorMessage } from '@moult/rolling-upgrade';
+} from '@moult/aws/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { listRecords } from '../../operations/records.js';
 import { unplacedLines } from '../stack/cluster-roles.js';
 import { strayStates } from '../stack/stray-states.js';

@@ -1,5 +1,5 @@
 import { GetObjectCommand } from '@aws-sdk/client-s3';
-import { objectText } from '@moult/aws';
+import { objectText } from '@moult/aws/internal';
 import { expect, test } from 'vitest';
 import { type ClusterSession, recordsLocation } from '../session/cluster-session.js';
 import { type ApplicationAccess, type PasswordRotation, requireCapability } from '@moult/service';

@@ -1,6 +1,6 @@
-import { parameterFolders } from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { parameterFolders } from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type ExitCode, type PasswordRotation } from '@moult/service';
 import { isWaitedFor, observeUntilHealthy } from '../../rollout/observe-until-healthy.js';
 import { nodesOf } from '../engine/release-of.js';

@@ -1,6 +1,7 @@
 // @module-tag programs
 import { spawnSync } from 'node:child_process';
-import { S3RestoreJournal, type SshPool } from '@moult/aws';
+import type { SshPool } from '@moult/aws';
+import { S3RestoreJournal } from '@moult/aws/internal';
 import { consul } from '@moult/consul-probe/service';
 import { etcd } from '@moult/etcd-probe/service';
 import { postgres } from '@moult/postgres-probe/service';

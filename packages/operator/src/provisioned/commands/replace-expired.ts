@@ -1,5 +1,5 @@
-import type { ClusterDescription } from '@moult/cluster-stack';
-import { dateText, errorMessage, type Observation } from '@moult/rolling-upgrade';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import { dateText, errorMessage, type Observation } from '@moult/rolling-upgrade/internal';
 import {
   type CertificateSupport,
   type ClusterConnection,

@@ -1,5 +1,5 @@
-import type { ClusterDescription } from '@moult/cluster-stack';
-import type { Observation, Selection } from '@moult/rolling-upgrade';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import type { Observation, Selection } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type ExitCode, requireCapability } from '@moult/service';
 import type { Confirm } from '../../rollout/confirm-write-loss.js';
 import type { PlannedRollout, RolloutRequest } from '../../rollout/managed-cluster.js';

@@ -1,5 +1,5 @@
-import type { ClusterDescription } from '@moult/cluster-stack';
-import { errorMessage } from '@moult/rolling-upgrade';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type ExitCode, type LoginSupport, poll } from '@moult/service';
 import { requireCluster } from './renew-passwords.js';
 import { openObservedCluster } from '../rollout/open-run.js';

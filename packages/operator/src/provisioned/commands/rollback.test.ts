@@ -1,4 +1,4 @@
-import type { RunRecord } from '@moult/aws';
+import type { RunRecord } from '@moult/aws/internal';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
 import { currentRun, newRun } from '../../operations/current-run.js';

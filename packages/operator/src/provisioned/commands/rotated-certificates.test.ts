@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { etcd } from '@moult/etcd-probe/service';
-import { certificatesIn, findIssuer, issueNodeCertificate } from '@moult/member-probe/certificates';
+import { certificatesIn, findIssuer, issueNodeCertificate } from '@moult/member-probe/internal/certificates';
 import { postgres } from '@moult/postgres-probe/service';
 import { requireCapability, type RotationContext } from '@moult/service';
 import { expect, test } from 'vitest';

@@ -1,7 +1,7 @@
-import type { RunRecord } from '@moult/aws';
-import type { Entry } from '@moult/rolling-upgrade';
+import type { RunRecord } from '@moult/aws/internal';
+import type { Entry } from '@moult/rolling-upgrade/internal';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
-import { nothingYet, replay } from '@moult/rolling-upgrade';
+import { nothingYet, replay } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
 import { formatOutcome } from '../../program/outcome.js';
 import { commandHints } from '../../render/command-hints.js';

@@ -1,6 +1,6 @@
 // @module-tag programs
-import type { ClusterDescription } from '@moult/cluster-stack';
-import { nothingYet } from '@moult/rolling-upgrade';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import { nothingYet } from '@moult/rolling-upgrade/internal';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
 import { assignCluster } from '../../rollout/admit-action.js';

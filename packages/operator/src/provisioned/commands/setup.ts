@@ -1,15 +1,9 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { GetBucketEncryptionCommand, GetBucketLifecycleConfigurationCommand } from '@aws-sdk/client-s3';
-import {
-  callerIdentity,
-  type Clients,
-  closeClients,
-  findProfile,
-  newClients,
-  packageCommand,
-} from '@moult/aws';
-import { type AccountSpec, defaultProfile, synthesiseAccount } from '@moult/cluster-stack';
+import { newClients } from '@moult/aws';
+import { callerIdentity, type Clients, closeClients, findProfile, packageCommand } from '@moult/aws/internal';
+import { type AccountSpec, defaultProfile, synthesiseAccount } from '@moult/cluster-stack/internal';
 import type { CloudAccess } from '../../account/cloud-access.js';
 import { readStackState } from '../session/stack-state.js';
 import { defaultStateBucket } from '../../account/default-state-bucket.js';

@@ -1,5 +1,5 @@
 import { dirname, join } from 'node:path';
-import { adoptedEnvironment, listResources, keptSnapshots, removeResource } from '@moult/aws';
+import { adoptedEnvironment, listResources, keptSnapshots, removeResource } from '@moult/aws/internal';
 import type { ExitCode } from '@moult/service';
 import { type SessionOptions, openAccountSession } from '../session/open-session.js';
 import { findClusterRoles, unplacedLines } from '../stack/cluster-roles.js';

@@ -1,4 +1,5 @@
-import { type ClusterInstance, clusterInstances, Ec2Machines, removeResource } from '@moult/aws';
+import { Ec2Machines } from '@moult/aws';
+import { type ClusterInstance, clusterInstances, removeResource } from '@moult/aws/internal';
 import { type ClusterSession, clusterId } from '../session/cluster-session.js';
 import { CommandFailed } from '@moult/service';
 import { lastAnswer } from '../../program/last-answer.js';

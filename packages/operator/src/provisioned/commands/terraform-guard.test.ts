@@ -1,5 +1,5 @@
 // @module-tag programs
-import { ownerOf } from '@moult/aws';
+import { ownerOf } from '@moult/aws/internal';
 import { expect, test } from 'vitest';
 import { recordsLocation } from '../session/cluster-session.js';
 import { noteOwner } from '../stack/terraform-owner.js';

@@ -5,7 +5,7 @@ import type { SessionOptions } from '../session/open-session.js';
 import { neverInterrupted } from '../../program/interrupts.js';
 import type { DesiredDeployment } from '../release/desired-deployment.js';
 import { commandHints } from '../../render/command-hints.js';
-import { consulLoopback } from '@moult/consul-probe/service';
+import { consulLoopback } from '@moult/consul-probe/internal';
 import { testUpgrade } from './test-upgrade.js';
 
 /** An account with the images of two releases, and a log of its requests. */

@@ -2,7 +2,8 @@ import { requireCapability, CommandFailed, type ExitCode } from '@moult/service'
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { callerIdentity, closeClients, newClients } from '@moult/aws';
+import { newClients } from '@moult/aws';
+import { callerIdentity, closeClients } from '@moult/aws/internal';
 import { describeRefusal } from '@moult/rolling-upgrade';
 import { chooseImage } from '../session/choose-image.js';
 import type { ClusterSession } from '../session/cluster-session.js';

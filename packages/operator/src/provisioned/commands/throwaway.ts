@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { importKeyPair, newLoginKey, type LoginKey, tagKeys } from '@moult/aws';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { importKeyPair, newLoginKey, type LoginKey, tagKeys } from '@moult/aws/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import type { ClusterSession } from '../session/cluster-session.js';
 import type { Config } from '../../config/config.js';
 import { type SessionOptions, openSession } from '../session/open-session.js';

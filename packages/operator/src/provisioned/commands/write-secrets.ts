@@ -1,4 +1,4 @@
-import type { ClusterDescription } from '@moult/cluster-stack';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { type ClusterConnection, CommandFailed, type Rotation, type RotationContext } from '@moult/service';
 import { openSsh } from '../rollout/open-ssh.js';
 import {

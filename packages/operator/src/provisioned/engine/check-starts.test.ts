@@ -1,4 +1,4 @@
-import type { Selection } from '@moult/rolling-upgrade';
+import type { Selection } from '@moult/rolling-upgrade/internal';
 import { breakNode, Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
 import { withStartChecks } from './check-starts.js';

@@ -1,4 +1,5 @@
-import type { Outcome, Plan, Ports } from '@moult/rolling-upgrade';
+import type { Ports } from '@moult/rolling-upgrade';
+import type { Outcome, Plan } from '@moult/rolling-upgrade/internal';
 
 /**
  * Makes a run obey its driver's `checkStart` for every node that returns with its old data. Safety rule: an image starts its service as soon

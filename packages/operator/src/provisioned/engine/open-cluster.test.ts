@@ -1,6 +1,7 @@
-import { ClusterSecrets, newClients } from '@moult/aws';
+import { newClients } from '@moult/aws';
+import { ClusterSecrets } from '@moult/aws/internal';
 import { expect, test, vi } from 'vitest';
-import { consulLoopback } from '@moult/consul-probe/service';
+import { consulLoopback } from '@moult/consul-probe/internal';
 import { noMembersSeen } from '../../rollout/members.js';
 import { description } from '../../testing/test-session.js';
 import { openCluster, openForObservation, SshPools, type ClusterTarget } from './open-cluster.js';

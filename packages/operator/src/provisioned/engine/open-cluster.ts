@@ -1,21 +1,24 @@
 import {
   AwsObserver,
-  type Clients,
-  ClusterSecrets,
   type ClusterSite,
   SshPool,
   Ec2Attachments,
   Ec2Machines,
-  parameterFolders,
-  type SshLogin,
-  type SshSession,
-  runScript,
   S3Journal,
   S3Pins,
   SshGuests,
 } from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
-import type { Plan, Ports, ServiceRules } from '@moult/rolling-upgrade';
+import {
+  type Clients,
+  ClusterSecrets,
+  parameterFolders,
+  type SshLogin,
+  type SshSession,
+  runScript,
+} from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import type { Ports, ServiceRules } from '@moult/rolling-upgrade';
+import type { Plan } from '@moult/rolling-upgrade/internal';
 import type { ServiceDefinition, ClusterConnection } from '@moult/service';
 import { observerOf } from '../../rollout/members.js';
 import { DeadlineExtension, type ExtensiblePorts } from '../../rollout/observe-until-healthy.js';

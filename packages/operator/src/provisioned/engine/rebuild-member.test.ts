@@ -1,4 +1,5 @@
-import { done, type Move } from '@moult/rolling-upgrade';
+import { done } from '@moult/rolling-upgrade';
+import type { Move } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection, RebuildContext } from '@moult/service';
 import { expect, test } from 'vitest';
 import { description } from '../../testing/test-session.js';

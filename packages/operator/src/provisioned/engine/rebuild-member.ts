@@ -1,5 +1,6 @@
 import type { SshGuests } from '@moult/aws';
-import { done, errorMessage, type Move, type Outcome, type Plan, type Ports } from '@moult/rolling-upgrade';
+import { done, type Ports } from '@moult/rolling-upgrade';
+import { errorMessage, type Move, type Outcome, type Plan } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection, ClusterLayout, Rebuild } from '@moult/service';
 
 /** The dependencies of a rebuild. */

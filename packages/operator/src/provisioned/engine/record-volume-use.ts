@@ -1,5 +1,6 @@
-import { type Clients, volumeUseCommand } from '@moult/aws';
-import { errorMessage, type Outcome, type Plan, type Ports } from '@moult/rolling-upgrade';
+import { type Clients, volumeUseCommand } from '@moult/aws/internal';
+import type { Ports } from '@moult/rolling-upgrade';
+import { errorMessage, type Outcome, type Plan } from '@moult/rolling-upgrade/internal';
 
 /**
  * Makes a run tag each data volume with the image that uses it, for later repairs. A rebuilt node's volume is tagged only after its old

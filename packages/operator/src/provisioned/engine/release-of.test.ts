@@ -1,4 +1,4 @@
-import type { ClusterDescription } from '@moult/cluster-stack';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { expect, test } from 'vitest';
 import type { ChosenImage } from '../session/choose-image.js';
 import { releaseOf } from './release-of.js';

@@ -1,11 +1,6 @@
-import type { ClusterDescription } from '@moult/cluster-stack';
-import {
-  type Image,
-  type NodeSpec,
-  type Release,
-  releaseSchema,
-  type StrategyName,
-} from '@moult/rolling-upgrade';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import { releaseSchema } from '@moult/rolling-upgrade';
+import type { Image, NodeSpec, Release, StrategyName } from '@moult/rolling-upgrade/internal';
 
 /** The engine's inputs that Terraform's outputs do not contain, such as the image and the strategy. */
 export interface ReleaseParts {

@@ -1,13 +1,12 @@
 import type { SshGuests } from '@moult/aws';
+import { done, type Ports } from '@moult/rolling-upgrade';
 import {
   type Call,
-  done,
   type EffectOf,
   errorMessage,
   type Outcome,
   type Plan,
-  type Ports,
-} from '@moult/rolling-upgrade';
+} from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection, ClusterLayout, Resize } from '@moult/service';
 import { memberRebuilder } from './rebuild-member.js';
 

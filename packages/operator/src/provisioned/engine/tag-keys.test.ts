@@ -1,6 +1,6 @@
-import { tagKeys as engines } from '@moult/aws';
-import { tagKeys as stacks } from '@moult/cluster-stack';
-import { tagKeys as builders } from '@moult/image-builder';
+import { tagKeys as engines } from '@moult/aws/internal';
+import { tagKeys as stacks } from '@moult/cluster-stack/internal';
+import { tagKeys as builders } from '@moult/image-builder/internal';
 import { expect, test } from 'vitest';
 
 /** The Terraform stack, the image builder and the AWS adapters do not import each other, but must use the same tag keys. */

@@ -1,4 +1,4 @@
-import type { LoginEntry } from '@moult/aws';
+import type { LoginEntry } from '@moult/aws/internal';
 import type { ApplicationLogin } from '@moult/service';
 
 /** What is known outside the data about a cluster's applications. */

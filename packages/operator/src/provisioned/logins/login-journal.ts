@@ -1,4 +1,4 @@
-import { type LoginEntry, type LoginEvent, S3LoginJournal } from '@moult/aws';
+import { type LoginEntry, type LoginEvent, S3LoginJournal } from '@moult/aws/internal';
 import { clusterPrefix } from '../engine/open-cluster.js';
 import { clusterId, type ClusterSession, recordsLocation } from '../session/cluster-session.js';
 import { findLastEntry, listIssuedLogins, listRevokedLogins } from './decide-logins.js';

@@ -1,4 +1,4 @@
-import type { LoginEntry } from '@moult/aws';
+import type { LoginEntry } from '@moult/aws/internal';
 import type { AccessContext, ApplicationLogin, ApplicationLogins } from '@moult/service';
 import { type ClusterSession, secretsOf } from '../session/cluster-session.js';
 import { shellWord } from '../../render/shell-word.js';

@@ -1,3 +1,4 @@
+import { operatorPolicy } from '@moult/aws';
 import {
   availableZones,
   type CallerIdentity,
@@ -10,13 +11,12 @@ import {
   findImage,
   findInstanceType,
   isStandardType,
-  operatorPolicy,
   processorQuota,
   quotasBeside,
   vpcQuota,
-} from '@moult/aws';
-import { partitionOf } from '@moult/cluster-stack';
-import { errorMessage } from '@moult/rolling-upgrade';
+} from '@moult/aws/internal';
+import { partitionOf } from '@moult/cluster-stack/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { defaultStateBucket } from '../../account/default-state-bucket.js';
 import type { Finding } from './finding.js';

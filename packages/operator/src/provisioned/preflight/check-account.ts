@@ -1,5 +1,5 @@
-import { callerIdentity } from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
+import { callerIdentity } from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { CommandFailed } from '@moult/service';
 import { findingLine } from './finding.js';
 import { needHere } from './need.js';

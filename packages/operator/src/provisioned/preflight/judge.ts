@@ -1,4 +1,4 @@
-import type { DeniedCall, DiskKey, Quota } from '@moult/aws';
+import type { DeniedCall, DiskKey, Quota } from '@moult/aws/internal';
 import type { Finding } from './finding.js';
 
 /** The usual upper bound of one command's duration (ms): five nodes on EC2 with the `replace` strategy. */

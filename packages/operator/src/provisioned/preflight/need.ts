@@ -1,5 +1,5 @@
-import { clusterInstances, listVpcs } from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
+import { clusterInstances, listVpcs } from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { EC2Client } from '@aws-sdk/client-ec2';
 import type { Config } from '../../config/config.js';
 import { defaults } from '../session/resolve-settings.js';

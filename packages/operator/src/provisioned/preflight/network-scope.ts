@@ -1,5 +1,5 @@
-import type { PolicyScope } from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
+import type { PolicyScope } from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { Config } from '../../config/config.js';
 
 type CurrentCluster = Pick<ClusterDescription, 'vpcId' | 'nodes' | 'network' | 'names'>;

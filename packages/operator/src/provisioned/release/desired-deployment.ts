@@ -1,4 +1,4 @@
-import type { ClientPort, ClusterSpec, StackExtras } from '@moult/cluster-stack';
+import type { ClientPort, ClusterSpec, StackExtras } from '@moult/cluster-stack/internal';
 import {
   type ConfiguredSettings,
   type Provisioning,

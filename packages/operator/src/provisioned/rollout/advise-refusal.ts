@@ -1,4 +1,5 @@
-import { describeRefusal, type Observation, type Refusal } from '@moult/rolling-upgrade';
+import { describeRefusal } from '@moult/rolling-upgrade';
+import type { Observation, Refusal } from '@moult/rolling-upgrade/internal';
 import { describeCauses } from '../../diagnosis/remedies.js';
 import type { CommandHints } from '../../render/command-hints.js';
 import type { RepairAdvice, RolloutRequest, Target } from '../../rollout/managed-cluster.js';

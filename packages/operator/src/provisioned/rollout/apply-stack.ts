@@ -1,5 +1,5 @@
-import { type ClusterDescription, planAddresses, regionalRole } from '@moult/cluster-stack';
-import type { Resource } from '@moult/aws';
+import { type ClusterDescription, planAddresses, regionalRole } from '@moult/cluster-stack/internal';
+import type { Resource } from '@moult/aws/internal';
 import { CommandFailed } from '@moult/service';
 import { chooseSpec, type ChosenSpec } from '../stack/choose-spec.js';
 import { findSurplusVolumes, type StackState, volumesIn } from '../session/stack-state.js';

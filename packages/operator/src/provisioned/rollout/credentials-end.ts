@@ -1,5 +1,5 @@
-import { credentialsExpiry } from '@moult/aws';
-import { credentialsWarnings } from '@moult/rolling-upgrade';
+import { credentialsExpiry } from '@moult/aws/internal';
+import { credentialsWarnings } from '@moult/rolling-upgrade/internal';
 import type { ClusterSession } from '../session/cluster-session.js';
 import { neededMs } from '../../rollout/observe-until-healthy.js';
 

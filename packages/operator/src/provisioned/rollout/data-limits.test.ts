@@ -1,4 +1,4 @@
-import { nothingYet, type Refusal } from '@moult/rolling-upgrade';
+import { nothingYet, type Refusal } from '@moult/rolling-upgrade/internal';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { type LimitVerdict, requireCapability } from '@moult/service';
 import { expect, test } from 'vitest';

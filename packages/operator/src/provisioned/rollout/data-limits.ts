@@ -1,5 +1,5 @@
-import type { ClusterDescription } from '@moult/cluster-stack';
-import type { Intent, Observation, Plan } from '@moult/rolling-upgrade';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import type { Intent, Observation, Plan } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type LimitVerdict } from '@moult/service';
 import { reasonPlaceholder } from '../../render/command-hints.js';
 import { currentRun } from '../../operations/current-run.js';

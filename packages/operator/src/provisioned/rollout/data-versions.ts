@@ -1,4 +1,4 @@
-import type { ClusterDescription } from '@moult/cluster-stack';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { runningVersions } from '../../rollout/finalization-state.js';
 import type { DataVersions } from '../../rollout/version-step.js';
 import type { ClusterSession } from '../session/cluster-session.js';

@@ -1,5 +1,5 @@
-import { clusterInstances, markVolumesRemoved, updateMemberTags } from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
+import { clusterInstances, markVolumesRemoved, updateMemberTags } from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { countNodesAfter } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
 import { reasonPlaceholder } from '../../render/command-hints.js';

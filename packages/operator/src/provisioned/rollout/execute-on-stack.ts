@@ -1,6 +1,6 @@
-import { markFounding } from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
-import type { Plan } from '@moult/rolling-upgrade';
+import { markFounding } from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import type { Plan } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { rulesForRun } from '../../rollout/execute-run.js';
 import { settleLocalSnapshots } from '../../rollout/local-snapshots.js';

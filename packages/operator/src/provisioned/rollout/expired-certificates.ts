@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { dateText } from '@moult/rolling-upgrade';
+import { dateText } from '@moult/rolling-upgrade/internal';
 import type { RepairAdvice } from '../../rollout/managed-cluster.js';
 import { type ClusterSession, recordsOf, secretsOf } from '../session/cluster-session.js';
 import { readSecretsNote } from '../../operations/secrets-note.js';

@@ -4,8 +4,8 @@ import {
   markFounding,
   volumeUses,
   withdrawInitialise,
-} from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
+} from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { CommandFailed } from '@moult/service';
 import { type ClusterSession, clusterId, storesOf, secretsOf, runnerOf } from '../session/cluster-session.js';
 import { openObservedCluster } from './open-run.js';

@@ -1,6 +1,6 @@
-import { clusterInstances, type FileSystemSize, fileSystemSize, growFileSystem } from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
-import { type Clock, errorMessage } from '@moult/rolling-upgrade';
+import { clusterInstances, type FileSystemSize, fileSystemSize, growFileSystem } from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import { type Clock, errorMessage } from '@moult/rolling-upgrade/internal';
 import { cautionLine } from '../../render/plan-lines.js';
 import { observeUntilHealthy } from '../../rollout/observe-until-healthy.js';
 import { openForObservation, SshPools } from '../engine/open-cluster.js';

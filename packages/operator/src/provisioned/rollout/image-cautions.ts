@@ -1,6 +1,6 @@
-import type { ClusterInstance } from '@moult/aws';
-import { listImages } from '@moult/image-builder';
-import { errorMessage, type ServiceSeen } from '@moult/rolling-upgrade';
+import type { ClusterInstance } from '@moult/aws/internal';
+import { listImages } from '@moult/image-builder/internal';
+import { errorMessage, type ServiceSeen } from '@moult/rolling-upgrade/internal';
 import type { ServiceDefinition } from '@moult/service';
 import { isDefined } from '../release/desired-deployment.js';
 import type { ChosenImage } from '../session/choose-image.js';

@@ -1,4 +1,4 @@
-import type { Refusal } from '@moult/rolling-upgrade';
+import type { Refusal } from '@moult/rolling-upgrade/internal';
 import type { CommandHints } from '../../render/command-hints.js';
 import { type DesiredDeployment, isDefined } from '../release/desired-deployment.js';
 

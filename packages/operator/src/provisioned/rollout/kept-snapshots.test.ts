@@ -1,4 +1,4 @@
-import type { KeptSnapshot } from '@moult/aws';
+import type { KeptSnapshot } from '@moult/aws/internal';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
 import { pruneSnapshots } from '../commands/sweep.js';

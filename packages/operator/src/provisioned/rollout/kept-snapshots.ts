@@ -1,5 +1,5 @@
-import { type KeptSnapshot, keptSnapshots } from '@moult/aws';
-import { dateText, errorMessage } from '@moult/rolling-upgrade';
+import { type KeptSnapshot, keptSnapshots } from '@moult/aws/internal';
+import { dateText, errorMessage } from '@moult/rolling-upgrade/internal';
 import type { ClusterStores } from '../session/cluster-stores.js';
 import type { Runner } from '../../rollout/managed-cluster.js';
 

@@ -1,4 +1,4 @@
-import type { Diagnosis, Observation } from '@moult/rolling-upgrade';
+import type { Diagnosis, Observation } from '@moult/rolling-upgrade/internal';
 import type { CommandHints } from '../../render/command-hints.js';
 import type { RepairAdvice } from '../../rollout/managed-cluster.js';
 

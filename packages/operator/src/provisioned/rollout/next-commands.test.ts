@@ -1,4 +1,4 @@
-import { type Observation, type Planned } from '@moult/rolling-upgrade';
+import type { Observation, Planned } from '@moult/rolling-upgrade/internal';
 import {
   type Breakage,
   breakages,

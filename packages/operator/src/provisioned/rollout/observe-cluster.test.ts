@@ -1,5 +1,5 @@
 import { EC2Client } from '@aws-sdk/client-ec2';
-import type { LookPorts } from '@moult/rolling-upgrade';
+import type { LookPorts } from '@moult/rolling-upgrade/internal';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
 import { observeCluster } from './observe-cluster.js';

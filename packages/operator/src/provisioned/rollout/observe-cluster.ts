@@ -1,6 +1,6 @@
-import { type Clients, credentialsExpiry, lossesAhead, protectionOf } from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
-import type { LookPorts, Observation, Release } from '@moult/rolling-upgrade';
+import { type Clients, credentialsExpiry, lossesAhead, protectionOf } from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import type { LookPorts, Observation, Release } from '@moult/rolling-upgrade/internal';
 import { neededMs, observeUntilHealthy } from '../../rollout/observe-until-healthy.js';
 
 /**

@@ -1,11 +1,11 @@
-import type { ClusterDescription } from '@moult/cluster-stack';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import {
   dataLossOf,
   errorMessage,
   type Observation,
   type Selection,
   type StateAtRisk,
-} from '@moult/rolling-upgrade';
+} from '@moult/rolling-upgrade/internal';
 import type { OnlyCopy } from '@moult/service';
 import { describeLosses } from '../../rollout/state-at-risk.js';
 import { nodesOf } from '../engine/release-of.js';

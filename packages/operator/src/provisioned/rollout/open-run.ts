@@ -1,6 +1,7 @@
 import { join } from 'node:path';
-import type { ClusterDescription } from '@moult/cluster-stack';
-import { type Plan, type ServiceRules, settingsSchema } from '@moult/rolling-upgrade';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import type { ServiceRules } from '@moult/rolling-upgrade';
+import { type Plan, settingsSchema } from '@moult/rolling-upgrade/internal';
 import { type ClusterSession } from '../session/cluster-session.js';
 import {
   openCluster,
@@ -9,7 +10,7 @@ import {
   type ObservedCluster,
   type ClusterTarget,
 } from '../engine/open-cluster.js';
-import { tagKeys } from '@moult/aws';
+import { tagKeys } from '@moult/aws/internal';
 import { sshRoute } from '../../account/ssh-route.js';
 import { mayLose } from '../../rollout/state-at-risk.js';
 import { requireProvisioning } from '../release/desired-deployment.js';

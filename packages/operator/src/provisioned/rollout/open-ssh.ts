@@ -1,5 +1,5 @@
-import type { ClusterDescription } from '@moult/cluster-stack';
-import { errorMessage } from '@moult/rolling-upgrade';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { isOngoing } from '../../rollout/situation.js';
 import type { ClusterSession } from '../session/cluster-session.js';
 import { isLockedOut } from '../stack/choose-spec.js';

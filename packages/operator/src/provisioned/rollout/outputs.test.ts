@@ -1,6 +1,6 @@
-import type { ClusterDescription } from '@moult/cluster-stack';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { expect, test } from 'vitest';
-import { consulLoopback } from '@moult/consul-probe/service';
+import { consulLoopback } from '@moult/consul-probe/internal';
 import { etcd as etcdDefinition } from '@moult/etcd-probe/service';
 import { description as consul } from '../../testing/test-session.js';
 import { outputLines, outputsOf, parametersOf } from './outputs.js';

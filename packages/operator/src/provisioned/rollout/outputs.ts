@@ -1,5 +1,5 @@
-import { type ClusterSecrets, parameterFolders } from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
+import { type ClusterSecrets, parameterFolders } from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { ClientSupport, ServiceDefinition } from '@moult/service';
 import { columnLines } from '../../render/column-lines.js';
 import { type CommandHints, nameSetting } from '../../render/command-hints.js';

@@ -1,5 +1,5 @@
-import type { TemplateVersion } from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
+import type { TemplateVersion } from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
 
 type Template = ClusterDescription['launchTemplate'];
 

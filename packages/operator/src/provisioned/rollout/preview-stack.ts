@@ -1,5 +1,5 @@
-import type { ClusterDescription } from '@moult/cluster-stack';
-import type { Observation } from '@moult/rolling-upgrade';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import type { Observation } from '@moult/rolling-upgrade/internal';
 import { sayStackChanges } from '../../program/say.js';
 import { readSystem } from '../../report/image-facts.js';
 import type { Preview } from '../../rollout/managed-cluster.js';

@@ -1,5 +1,5 @@
-import { clusterInstances, type RunRecord, tagKeys, tagOf } from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
+import { clusterInstances, type RunRecord, tagKeys, tagOf } from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { requireCapability } from '@moult/service';
 import { currentRun, isRunnerGone } from '../../operations/current-run.js';
 import type { OperationCommand } from '../../operations/operation.js';

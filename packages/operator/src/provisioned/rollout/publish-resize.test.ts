@@ -1,4 +1,4 @@
-import * as aws from '@moult/aws';
+import * as aws from '@moult/aws/internal';
 import { requireCapability } from '@moult/service';
 import { expect, test, vi } from 'vitest';
 import type { ClusterOutputs } from '../../cluster/api.js';

@@ -1,5 +1,6 @@
-import type { ClusterDescription } from '@moult/cluster-stack';
-import { errorMessage, type Ports } from '@moult/rolling-upgrade';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import type { Ports } from '@moult/rolling-upgrade';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import type { ClusterSession } from '../session/cluster-session.js';
 import { applyStack } from './apply-stack.js';
 import { countDnsNodes, readPublishedStack } from './published-nodes.js';

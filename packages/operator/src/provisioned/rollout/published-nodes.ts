@@ -1,5 +1,5 @@
-import type { ClusterDescription } from '@moult/cluster-stack';
-import { hasLeader, hasPassed } from '@moult/rolling-upgrade';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import { hasLeader, hasPassed } from '@moult/rolling-upgrade/internal';
 import type { ServiceDefinition } from '@moult/service';
 import { currentRun, type RunSeen } from '../../operations/current-run.js';
 import { noMembersSeen } from '../../rollout/members.js';

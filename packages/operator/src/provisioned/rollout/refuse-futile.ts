@@ -1,5 +1,5 @@
-import type { ClusterDescription } from '@moult/cluster-stack';
-import type { Diagnosis, Observation } from '@moult/rolling-upgrade';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import type { Diagnosis, Observation } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { adviseGrowth, describeCauses } from '../../diagnosis/remedies.js';
 import type { RolloutRequest } from '../../rollout/managed-cluster.js';

@@ -1,4 +1,4 @@
-import type { Refusal } from '@moult/rolling-upgrade';
+import type { Refusal } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
 import { refuseHiddenRoll } from './refuse-hidden-roll.js';
 

@@ -1,4 +1,5 @@
-import { describeRefusal, type Refusal } from '@moult/rolling-upgrade';
+import { describeRefusal } from '@moult/rolling-upgrade';
+import type { Refusal } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import type { PlannedChange } from '../terraform/messages.js';
 

@@ -1,6 +1,6 @@
-import { type Clients, findLostAddresses, describeLostAddress } from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
-import type { Plan } from '@moult/rolling-upgrade';
+import { type Clients, findLostAddresses, describeLostAddress } from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import type { Plan } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 
 /**

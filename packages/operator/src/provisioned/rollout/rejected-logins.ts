@@ -1,5 +1,5 @@
-import type { ClusterDescription } from '@moult/cluster-stack';
-import type { Plan } from '@moult/rolling-upgrade';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import type { Plan } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type LoginUse } from '@moult/service';
 import { currentRun } from '../../operations/current-run.js';
 import type { Described, RepairAdvice } from '../../rollout/managed-cluster.js';

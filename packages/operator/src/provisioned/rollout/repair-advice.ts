@@ -1,11 +1,11 @@
-import type { ClusterDescription } from '@moult/cluster-stack';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import { diagnose } from '@moult/rolling-upgrade';
 import {
   defaultSettings,
-  diagnose,
   type Diagnosis,
   listProblems,
   type Observation,
-} from '@moult/rolling-upgrade';
+} from '@moult/rolling-upgrade/internal';
 import type { ServiceDefinition } from '@moult/service';
 import { type Advice, adviseGrowth, adviseOnProblem } from '../../diagnosis/remedies.js';
 import type { CommandHints } from '../../render/command-hints.js';

@@ -1,4 +1,4 @@
-import type { VolumeUse } from '@moult/aws';
+import type { VolumeUse } from '@moult/aws/internal';
 
 /** An instance of the cluster. */
 export interface RunningImage {

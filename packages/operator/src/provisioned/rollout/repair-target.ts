@@ -1,6 +1,7 @@
-import { clusterInstances, tagKeys, tagOf, volumeUses } from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
-import { defaultSettings, diagnose, type Observation, type Selection } from '@moult/rolling-upgrade';
+import { clusterInstances, tagKeys, tagOf, volumeUses } from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import { diagnose } from '@moult/rolling-upgrade';
+import { defaultSettings, type Observation, type Selection } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import type { RunSeen } from '../../operations/current-run.js';
 import type { Target } from '../../rollout/managed-cluster.js';

@@ -1,5 +1,5 @@
-import type { ClusterDescription } from '@moult/cluster-stack';
-import { deadlinesOf, defaultSettings, errorMessage } from '@moult/rolling-upgrade';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import { deadlinesOf, defaultSettings, errorMessage } from '@moult/rolling-upgrade/internal';
 import { poll } from '@moult/service';
 import { type ClusterSession, recordsOf } from '../session/cluster-session.js';
 import { isCleanupRecorded, recordCleanup } from '../../operations/records.js';

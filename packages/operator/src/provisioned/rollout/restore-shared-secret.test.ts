@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { consulLoopback } from '@moult/consul-probe/service';
+import { consulLoopback } from '@moult/consul-probe/internal';
 import { requireCapability, type SharedSecretAnswer } from '@moult/service';
 import { writeSecretsNote } from '../../operations/secrets-note.js';
 import { account, description, instances, testSession } from '../../testing/test-session.js';

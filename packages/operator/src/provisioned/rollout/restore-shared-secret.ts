@@ -1,5 +1,5 @@
-import { clusterInstances } from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
+import { clusterInstances } from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { CommandFailed, type SharedSecret } from '@moult/service';
 import { openObservedCluster } from './open-run.js';
 import { type ClusterSession, clusterId, secretsOf, recordsOf } from '../session/cluster-session.js';

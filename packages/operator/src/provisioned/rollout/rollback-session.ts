@@ -1,5 +1,5 @@
-import { findImage, type RunRecord } from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
+import { findImage, type RunRecord } from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { CommandFailed } from '@moult/service';
 import type { Config } from '../../config/config.js';
 import { firstRelease } from '../../rollout/next-action.js';

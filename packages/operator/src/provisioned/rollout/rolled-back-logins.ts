@@ -1,5 +1,5 @@
-import type { ClusterDescription } from '@moult/cluster-stack';
-import { errorMessage, type Plan } from '@moult/rolling-upgrade';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import { errorMessage, type Plan } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, poll } from '@moult/service';
 import { RestoredLogins } from '../logins/restored-logins.js';
 import { accessContext } from '../session/cluster-secrets.js';

@@ -1,6 +1,6 @@
-import type { RunRecord } from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
-import type { Plan } from '@moult/rolling-upgrade';
+import type { RunRecord } from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import type { Plan } from '@moult/rolling-upgrade/internal';
 import type { RunSeen } from '../../operations/current-run.js';
 
 /** An image, and the release that launched it. */

@@ -1,4 +1,4 @@
-import type { ClusterDescription } from '@moult/cluster-stack';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { CommandFailed } from '@moult/service';
 import type { Finalizer } from '../../rollout/managed-cluster.js';
 import { observeUntilHealthy } from '../../rollout/observe-until-healthy.js';

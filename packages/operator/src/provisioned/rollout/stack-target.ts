@@ -1,6 +1,6 @@
-import { clusterInstances, tagKeys, tagOf, templateVersions } from '@moult/aws';
-import { type ClusterDescription, type ClusterSpec, planAddresses } from '@moult/cluster-stack';
-import type { Observation, Plan, StrategyName } from '@moult/rolling-upgrade';
+import { clusterInstances, tagKeys, tagOf, templateVersions } from '@moult/aws/internal';
+import { type ClusterDescription, type ClusterSpec, planAddresses } from '@moult/cluster-stack/internal';
+import type { Observation, Plan, StrategyName } from '@moult/rolling-upgrade/internal';
 import { requireConnectionsForPlan } from '../../account/connection-limit.js';
 import { withAppliedChanges } from '../../report/applied-changes.js';
 import { runEnvironment } from '../../report/environment.js';

@@ -1,4 +1,4 @@
-import type { LookPorts } from '@moult/rolling-upgrade';
+import type { LookPorts } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
 import type { ObservedCluster } from '../engine/open-cluster.js';
 import { account, testSession, description, instances } from '../../testing/test-session.js';

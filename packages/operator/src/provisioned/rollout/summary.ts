@@ -1,5 +1,5 @@
-import { type ClusterInstance, tagKeys, tagOf } from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
+import { type ClusterInstance, tagKeys, tagOf } from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import {
   describeProblems,
   listProblems,
@@ -7,7 +7,7 @@ import {
   type MemberSeen,
   type Observation,
   warningsOf,
-} from '@moult/rolling-upgrade';
+} from '@moult/rolling-upgrade/internal';
 import type { Provisioning } from '@moult/service';
 import { leadershipLine, leadershipOf } from '../../render/leadership.js';
 import { hostOf } from '../../account/host-of.js';

@@ -1,4 +1,4 @@
-import type { ClusterDescription } from '@moult/cluster-stack';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { StoredLogin } from '@moult/service';
 import { readUnfinished } from '../../operations/unfinished.js';
 import { observeUntilHealthy } from '../../rollout/observe-until-healthy.js';

@@ -1,4 +1,4 @@
-import type { Clock } from '@moult/rolling-upgrade';
+import type { Clock } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
 import { readWithRetry, writeWithRetry } from './trial-value.js';
 

@@ -1,5 +1,5 @@
-import type { PollOptions } from '@moult/aws';
-import type { Clock } from '@moult/rolling-upgrade';
+import type { PollOptions } from '@moult/aws/internal';
+import type { Clock } from '@moult/rolling-upgrade/internal';
 import { lastAnswer } from '../../program/last-answer.js';
 import type { ClusterValues } from '../../rollout/members.js';
 

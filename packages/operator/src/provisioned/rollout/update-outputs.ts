@@ -1,6 +1,6 @@
-import { publishOutputs } from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { publishOutputs } from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { clusterId, type ClusterSession, secretsOf } from '../session/cluster-session.js';
 import { parametersOf, readOutputs } from './outputs.js';
 import { readPublishedStack } from './published-nodes.js';

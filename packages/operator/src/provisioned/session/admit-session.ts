@@ -1,4 +1,4 @@
-import { clusterInstances } from '@moult/aws';
+import { clusterInstances } from '@moult/aws/internal';
 import { describeOperation } from '../../operations/describe-operation.js';
 import type {
   Operation,

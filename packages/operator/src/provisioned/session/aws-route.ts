@@ -1,5 +1,5 @@
-import { type ReachedService, readVpcRoutes, subnetRoute } from '@moult/aws';
-import type { ClusterDescription, ExistingNetwork } from '@moult/cluster-stack';
+import { type ReachedService, readVpcRoutes, subnetRoute } from '@moult/aws/internal';
+import type { ClusterDescription, ExistingNetwork } from '@moult/cluster-stack/internal';
 import { CommandFailed } from '@moult/service';
 import type { EC2Client } from '@aws-sdk/client-ec2';
 

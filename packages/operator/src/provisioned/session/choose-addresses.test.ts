@@ -1,4 +1,4 @@
-import type { AddressUse } from '@moult/aws';
+import type { AddressUse } from '@moult/aws/internal';
 import { expect, test } from 'vitest';
 import { type AddressRequest, chooseAddresses, type NodePlacements } from './choose-addresses.js';
 

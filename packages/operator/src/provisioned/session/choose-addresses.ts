@@ -1,5 +1,5 @@
-import type { AddressTaken, AddressUse, SubnetFound } from '@moult/aws';
-import { addressAt } from '@moult/cluster-stack';
+import type { AddressTaken, AddressUse, SubnetFound } from '@moult/aws/internal';
+import { addressAt } from '@moult/cluster-stack/internal';
 import ipaddr from 'ipaddr.js';
 
 /** The fields of a subnet that are needed to choose addresses. */

@@ -1,6 +1,6 @@
-import { findImage } from '@moult/aws';
-import type { ExistingNetwork } from '@moult/cluster-stack';
-import type { Image } from '@moult/rolling-upgrade';
+import { findImage } from '@moult/aws/internal';
+import type { ExistingNetwork } from '@moult/cluster-stack/internal';
+import type { Image } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import type { EC2Client } from '@aws-sdk/client-ec2';
 import { overlap } from './free-block.js';

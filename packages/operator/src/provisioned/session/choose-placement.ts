@@ -1,5 +1,5 @@
-import { listVpcs } from '@moult/aws';
-import type { ClusterDescription, ClusterSpec } from '@moult/cluster-stack';
+import { listVpcs } from '@moult/aws/internal';
+import type { ClusterDescription, ClusterSpec } from '@moult/cluster-stack/internal';
 import { CommandFailed } from '@moult/service';
 import { nameSetting } from '../../render/command-hints.js';
 import type { NodePlacements } from './choose-addresses.js';
@@ -96,6 +96,6 @@ async function chooseBlock(
 
 /** Imports the local cloud lazily, so that commands on AWS start faster. */
 async function readMachineBlocks(): Promise<readonly string[]> {
-  const { blocksOfThisMachine } = await import('@moult/local-cloud');
+  const { blocksOfThisMachine } = await import('@moult/local-cloud/internal');
   return blocksOfThisMachine();
 }

@@ -1,5 +1,5 @@
 import { PutObjectCommand } from '@aws-sdk/client-s3';
-import { listResources, removeObject } from '@moult/aws';
+import { listResources, removeObject } from '@moult/aws/internal';
 import { CommandFailed } from '@moult/service';
 import type { ClusterStores } from './cluster-stores.js';
 import type { RunRecords } from '../../operations/current-run.js';

@@ -1,6 +1,6 @@
-import type { ClusterDescription } from '@moult/cluster-stack';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { AccessContext, ClusterConnection } from '@moult/service';
-import type { ClusterSecrets } from '@moult/aws';
+import type { ClusterSecrets } from '@moult/aws/internal';
 import type { SecretStores } from './cluster-stores.js';
 
 /**

@@ -1,6 +1,6 @@
-import { callerIdentity, type Clients, type SshAuth, type ClusterSecrets } from '@moult/aws';
-import type { Lifetime } from '@moult/cluster-stack';
-import type { Entry, Observation, RunEvent } from '@moult/rolling-upgrade';
+import { callerIdentity, type Clients, type SshAuth, type ClusterSecrets } from '@moult/aws/internal';
+import type { Lifetime } from '@moult/cluster-stack/internal';
+import type { Entry, Observation, RunEvent } from '@moult/rolling-upgrade/internal';
 import type { ExitCode } from '@moult/service';
 import type { Config } from '../../config/config.js';
 import { isProduction } from '../../config/production.js';

@@ -5,8 +5,8 @@ import {
   listVpcs,
   reservedBlocks,
   type SubnetFound,
-} from '@moult/aws';
-import { type ClusterDescription, type ExistingNetwork, planAddresses } from '@moult/cluster-stack';
+} from '@moult/aws/internal';
+import { type ClusterDescription, type ExistingNetwork, planAddresses } from '@moult/cluster-stack/internal';
 import { CommandFailed } from '@moult/service';
 import type { EC2Client } from '@aws-sdk/client-ec2';
 import { chooseAddresses, chooseHolderAddresses, type NodePlacements } from './choose-addresses.js';

@@ -1,4 +1,4 @@
-import type { Clients } from '@moult/aws';
+import type { Clients } from '@moult/aws/internal';
 import { expect, test } from 'vitest';
 import { chooseZonesForType, createInstanceTypeLookup, type TypeSeen } from './instance-type.js';
 

@@ -1,4 +1,10 @@
-import { type Clients, findInstanceType, type InstanceTypeFound, unfit, zonesWith } from '@moult/aws';
+import {
+  type Clients,
+  findInstanceType,
+  type InstanceTypeFound,
+  unfit,
+  zonesWith,
+} from '@moult/aws/internal';
 import { CommandFailed } from '@moult/service';
 import { type CommandHints, nameSetting } from '../../render/command-hints.js';
 

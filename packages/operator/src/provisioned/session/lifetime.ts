@@ -1,5 +1,5 @@
-import { type Clients, listResources, listVpcs, type Resource } from '@moult/aws';
-import type { Lifetime } from '@moult/cluster-stack';
+import { type Clients, listResources, listVpcs, type Resource } from '@moult/aws/internal';
+import type { Lifetime } from '@moult/cluster-stack/internal';
 
 /** The fields of a resource that determine its environment's lifetime. */
 type Dated = Pick<Resource, 'kind' | 'expires'>;

@@ -1,4 +1,5 @@
-import { closeClients, callerIdentity, newClients } from '@moult/aws';
+import { newClients } from '@moult/aws';
+import { closeClients, callerIdentity } from '@moult/aws/internal';
 import { afterEach, expect, test, vi } from 'vitest';
 import type { CloudAccess } from '../../account/cloud-access.js';
 import { credentialsFailed } from '../../account/credentials-failed.js';

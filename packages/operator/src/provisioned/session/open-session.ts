@@ -1,16 +1,16 @@
 import { resolve } from 'node:path';
+import { newClients } from '@moult/aws';
 import {
   egressAddress,
   callerIdentity,
   closeClients,
-  newClients,
   readVia,
   refuseJump,
   type SshAuth,
   viaAddress,
-} from '@moult/aws';
-import type { Lifetime } from '@moult/cluster-stack';
-import type { RunEvent } from '@moult/rolling-upgrade';
+} from '@moult/aws/internal';
+import type { Lifetime } from '@moult/cluster-stack/internal';
+import type { RunEvent } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { credentialsFailed } from '../../account/credentials-failed.js';
 import { clusterNameSchema } from '../../config/cluster-name.js';

@@ -1,5 +1,5 @@
-import type { ClusterDescription } from '@moult/cluster-stack';
-import { hasLeader } from '@moult/rolling-upgrade';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import { hasLeader } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { noMembersSeen } from '../../rollout/members.js';
 import { type ClusterSession, readCurrentStackState } from './cluster-session.js';

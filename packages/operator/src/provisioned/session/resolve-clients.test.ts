@@ -1,4 +1,4 @@
-import type { ClientPort, ClusterDescription } from '@moult/cluster-stack';
+import type { ClientPort, ClusterDescription } from '@moult/cluster-stack/internal';
 import { expect, test } from 'vitest';
 import { clientLines, clientRefusals, clientsOf, clientsText } from './resolve-clients.js';
 

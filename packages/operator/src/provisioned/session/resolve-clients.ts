@@ -1,4 +1,4 @@
-import type { ClientPort, ClusterClients, ClusterDescription } from '@moult/cluster-stack';
+import type { ClientPort, ClusterClients, ClusterDescription } from '@moult/cluster-stack/internal';
 import type { Config } from '../../config/config.js';
 import { sources } from '../../config/sources.js';
 

@@ -1,4 +1,4 @@
-import type { ClusterDescription, ClusterNames, ExistingNetwork } from '@moult/cluster-stack';
+import type { ClusterDescription, ClusterNames, ExistingNetwork } from '@moult/cluster-stack/internal';
 import type { Config } from '../../config/config.js';
 import { sources } from '../../config/sources.js';
 

@@ -1,4 +1,4 @@
-import type { ClusterDescription } from '@moult/cluster-stack';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { expect, test } from 'vitest';
 import type { Config } from '../../config/config.js';
 import { followsOperator, isClosedTo, resolveSettings, type ExistingCluster } from './resolve-settings.js';

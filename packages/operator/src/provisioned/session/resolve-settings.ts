@@ -1,4 +1,4 @@
-import type { ClientPort, ClusterClients, ClusterDescription } from '@moult/cluster-stack';
+import type { ClientPort, ClusterClients, ClusterDescription } from '@moult/cluster-stack/internal';
 import ipaddr from 'ipaddr.js';
 import type { Config } from '../../config/config.js';
 import { sources, typedIn } from '../../config/sources.js';

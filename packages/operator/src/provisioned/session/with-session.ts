@@ -1,4 +1,4 @@
-import { variable } from '@moult/aws';
+import { variable } from '@moult/aws/internal';
 import { CommandFailed } from '@moult/service';
 import type { Config } from '../../config/config.js';
 import { readSettings } from '../../account/command-setup.js';

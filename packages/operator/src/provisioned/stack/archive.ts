@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import { backupKeyFolder, type ReachedService, ClusterSecrets } from '@moult/aws';
-import type { ClusterDescription, ClusterSpec } from '@moult/cluster-stack';
+import { backupKeyFolder, type ReachedService, ClusterSecrets } from '@moult/aws/internal';
+import type { ClusterDescription, ClusterSpec } from '@moult/cluster-stack/internal';
 import { clusterId, type ClusterSession, secretsOf } from '../session/cluster-session.js';
 
 /** The name of the secret that encrypts the archive for point-in-time recovery. */

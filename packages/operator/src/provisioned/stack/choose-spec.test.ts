@@ -1,4 +1,4 @@
-import type { ClusterDescription, ClusterSpec } from '@moult/cluster-stack';
+import type { ClusterDescription, ClusterSpec } from '@moult/cluster-stack/internal';
 import { expect, test } from 'vitest';
 import { requireEnoughConnections } from '../../account/connection-limit.js';
 import type { Config } from '../../config/config.js';

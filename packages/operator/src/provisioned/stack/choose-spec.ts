@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
-import { availableZones } from '@moult/aws';
-import { type ClusterDescription, type ClusterSpec, clusterSpecSchema } from '@moult/cluster-stack';
-import type { StrategyName } from '@moult/rolling-upgrade';
+import { availableZones } from '@moult/aws/internal';
+import { type ClusterDescription, type ClusterSpec, clusterSpecSchema } from '@moult/cluster-stack/internal';
+import type { StrategyName } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { requireEnoughConnections } from '../../account/connection-limit.js';
 import type { Config } from '../../config/config.js';

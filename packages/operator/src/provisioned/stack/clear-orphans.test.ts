@@ -1,5 +1,6 @@
 import { EC2Client } from '@aws-sdk/client-ec2';
-import { type Clients, newClients } from '@moult/aws';
+import { newClients } from '@moult/aws';
+import type { Clients } from '@moult/aws/internal';
 import { expect, test } from 'vitest';
 import type { StackState } from '../session/stack-state.js';
 import type { ClusterSession } from '../session/cluster-session.js';

@@ -6,7 +6,7 @@ import {
   removeInstanceRole,
   removeResource,
   type Resource,
-} from '@moult/aws';
+} from '@moult/aws/internal';
 import type { NodePlacements } from '../session/choose-addresses.js';
 import type { StackState } from '../session/stack-state.js';
 import { type ClusterSession, clusterId } from '../session/cluster-session.js';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { consul } from '@moult/consul-probe/service';
-import { newKeptAuthority } from '@moult/member-probe/certificates';
+import { newKeptAuthority } from '@moult/member-probe/internal/certificates';
 import { account, testSession } from '../../testing/test-session.js';
 import { expiryLines, membersLines } from './cluster-cautions.js';
 import { writeSecretsNote } from '../../operations/secrets-note.js';

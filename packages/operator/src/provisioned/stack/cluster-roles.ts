@@ -1,4 +1,4 @@
-import { type Clients, type InstanceRoleFound, listInstanceRoles } from '@moult/aws';
+import { type Clients, type InstanceRoleFound, listInstanceRoles } from '@moult/aws/internal';
 
 /** Cluster roles, classified by the command's region, because IAM is global. */
 export interface ClusterRoles {

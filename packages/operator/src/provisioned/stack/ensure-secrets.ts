@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { clusterInstances, secretLagMs } from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
+import { clusterInstances, secretLagMs } from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { CommandFailed, type SecretStore } from '@moult/service';
 import { type ClusterSession, storesOf, secretsOf } from '../session/cluster-session.js';
 import { ensureArchiveKey } from './archive.js';

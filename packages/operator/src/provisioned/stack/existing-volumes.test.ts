@@ -1,5 +1,5 @@
 import { EC2Client } from '@aws-sdk/client-ec2';
-import type { ClusterSpec } from '@moult/cluster-stack';
+import type { ClusterSpec } from '@moult/cluster-stack/internal';
 import { expect, test } from 'vitest';
 import { awsClients } from '../../testing/aws-clients.js';
 import {

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { CreateTagsCommand, DescribeVolumesCommand, type Volume } from '@aws-sdk/client-ec2';
-import { type Clients, tagKeys, tagOf } from '@moult/aws';
-import { type ClusterSpec, planAddresses } from '@moult/cluster-stack';
+import { type Clients, tagKeys, tagOf } from '@moult/aws/internal';
+import { type ClusterSpec, planAddresses } from '@moult/cluster-stack/internal';
 import type { NodePlacements } from '../session/choose-addresses.js';
 
 /** Describes the data volumes, by node. `volumes` has their ids by node; those that do not exist are omitted. */

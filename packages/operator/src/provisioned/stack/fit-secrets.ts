@@ -1,4 +1,4 @@
-import type { ClusterDescription } from '@moult/cluster-stack';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { type ClusterSession, secretsOf } from '../session/cluster-session.js';
 
 /** Creates the secrets of the nodes that a resize adds, and deletes those of removed nodes. Call it under the lease. */

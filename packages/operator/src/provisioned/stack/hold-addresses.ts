@@ -1,5 +1,5 @@
-import { holdAddresses } from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
+import { holdAddresses } from '@moult/aws/internal';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { CommandFailed } from '@moult/service';
 import type { EC2Client } from '@aws-sdk/client-ec2';
 import { describeTakenAddresses } from '../session/find-network.js';

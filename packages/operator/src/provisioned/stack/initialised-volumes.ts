@@ -1,5 +1,5 @@
 import { DescribeVolumesCommand, type Volume } from '@aws-sdk/client-ec2';
-import { parseVolumeUse, removedNode, tagKeys, tagOf } from '@moult/aws';
+import { parseVolumeUse, removedNode, tagKeys, tagOf } from '@moult/aws/internal';
 import { clusterId, type ClusterSession } from '../session/cluster-session.js';
 
 /** The volumes of the cluster's nodes that have held data, including those that are being deleted. */

@@ -1,4 +1,4 @@
-import { type Owner, thisProcess } from '@moult/aws';
+import { type Owner, thisProcess } from '@moult/aws/internal';
 import { beforeEach, expect, test, vi } from 'vitest';
 import { MemoryObjects } from '../../testing/memory-objects.js';
 import { LockRecord } from './lock-record.js';

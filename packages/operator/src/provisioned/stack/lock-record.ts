@@ -1,7 +1,7 @@
 import { tryParseJson } from '@moult/service';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { S3Client } from '@aws-sdk/client-s3';
-import { type Owner, ownerOf, type OwnerState, ownerState, thisProcess } from '@moult/aws';
+import { type Owner, ownerOf, type OwnerState, ownerState, thisProcess } from '@moult/aws/internal';
 import { z } from 'zod';
 import { type HeldLock, isStaleLock, noteOwner, readOwner } from './terraform-owner.js';
 import { readObject } from '../../account/read-object.js';

@@ -1,8 +1,9 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { allows, type EvaluatedPolicy } from '@moult/aws';
-import { type ClusterSpec, synthesiseCluster } from '@moult/cluster-stack';
+import { allows, type EvaluatedPolicy } from '@moult/aws/internal';
+import { synthesiseCluster } from '@moult/cluster-stack';
+import type { ClusterSpec } from '@moult/cluster-stack/internal';
 import { beforeEach, expect, test } from 'vitest';
 import { recordedSession } from '../../testing/recorded-session.js';
 import { description } from '../../testing/test-session.js';

@@ -1,4 +1,4 @@
-import type { Resource } from '@moult/aws';
+import type { Resource } from '@moult/aws/internal';
 import type { NodePlacements } from '../session/choose-addresses.js';
 import { CommandFailed } from '@moult/service';
 

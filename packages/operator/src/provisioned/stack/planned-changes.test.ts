@@ -2,7 +2,7 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DeleteObjectCommand, GetObjectCommand, PutObjectCommand } from '@aws-sdk/client-s3';
-import type { ClusterSpec } from '@moult/cluster-stack';
+import type { ClusterSpec } from '@moult/cluster-stack/internal';
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { type ClusterSession, readCurrentStackState, stateLocation } from '../session/cluster-session.js';
 import { account, type Answers, testSession } from '../../testing/test-session.js';

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { listObjects, type Clients } from '@moult/aws';
-import type { ClusterSpec } from '@moult/cluster-stack';
+import { listObjects, type Clients } from '@moult/aws/internal';
+import type { ClusterSpec } from '@moult/cluster-stack/internal';
 import { z } from 'zod';
 import { commandVariables } from '../../account/cloud-access.js';
 import type { StackState } from '../session/stack-state.js';

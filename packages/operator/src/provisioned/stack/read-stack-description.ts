@@ -1,5 +1,5 @@
 import type { S3Client } from '@aws-sdk/client-s3';
-import type { ClusterDescription } from '@moult/cluster-stack';
+import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { readStackState } from '../session/stack-state.js';
 
 /** Reads a cluster's description from its Terraform state in S3. Throws if the state is missing or describes no cluster. */

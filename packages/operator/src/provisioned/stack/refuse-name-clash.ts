@@ -1,4 +1,4 @@
-import type { Resource } from '@moult/aws';
+import type { Resource } from '@moult/aws/internal';
 import { CommandFailed } from '@moult/service';
 
 type Owner = Pick<Resource, 'environment' | 'cluster'>;

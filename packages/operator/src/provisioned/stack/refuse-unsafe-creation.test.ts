@@ -1,4 +1,4 @@
-import { errorMessage } from '@moult/rolling-upgrade';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, requireCapability } from '@moult/service';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import * as volumes from '../../backup/discard-volumes.js';

@@ -1,5 +1,5 @@
-import { clusterInstances } from '@moult/aws';
-import { type ClusterDescription, planAddresses } from '@moult/cluster-stack';
+import { clusterInstances } from '@moult/aws/internal';
+import { type ClusterDescription, planAddresses } from '@moult/cluster-stack/internal';
 import { CommandFailed } from '@moult/service';
 import { nameSetting } from '../../render/command-hints.js';
 import { keepsData } from '../../rollout/backup-choice.js';

@@ -22,7 +22,7 @@ import {
   ListAttachedRolePoliciesCommand,
   ListRolePoliciesCommand,
 } from '@aws-sdk/client-iam';
-import type { Clients } from '@moult/aws';
+import type { Clients } from '@moult/aws/internal';
 import type { StateResource } from '../session/stack-state.js';
 
 type Reads = Pick<Clients, 'ec2Reads' | 'iam'>;

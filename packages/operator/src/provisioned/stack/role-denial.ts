@@ -1,4 +1,4 @@
-import { parameterDenialId } from '@moult/cluster-stack';
+import { parameterDenialId } from '@moult/cluster-stack/internal';
 import { type ClusterSession, readCurrentStackState } from '../session/cluster-session.js';
 
 /**

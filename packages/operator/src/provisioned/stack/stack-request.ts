@@ -1,4 +1,4 @@
-import type { ClusterDescription, StackResize } from '@moult/cluster-stack';
+import type { ClusterDescription, StackResize } from '@moult/cluster-stack/internal';
 import type { ClusterSession } from '../session/cluster-session.js';
 import type { StackState } from '../session/stack-state.js';
 

@@ -1,5 +1,5 @@
 // @module-tag programs
-import { type Owner, thisProcess } from '@moult/aws';
+import { type Owner, thisProcess } from '@moult/aws/internal';
 import { expect, test } from 'vitest';
 import { recordsLocation } from '../session/cluster-session.js';
 import { fakeTerraform } from '../../testing/fake-terraform.js';

@@ -1,6 +1,6 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { ClusterSpec } from '@moult/cluster-stack';
+import type { ClusterSpec } from '@moult/cluster-stack/internal';
 import { CommandFailed } from '@moult/service';
 import { lockedBy, type LockHolder } from '../terraform/explain.js';
 import { findTerraform } from '../terraform/find-terraform.js';

@@ -1,5 +1,5 @@
 import type { S3Client } from '@aws-sdk/client-s3';
-import { listObjects } from '@moult/aws';
+import { listObjects } from '@moult/aws/internal';
 import { readStackState, type StackState } from '../session/stack-state.js';
 
 /** A state of the cluster's stack in a Terraform workspace that Moult does not use. */

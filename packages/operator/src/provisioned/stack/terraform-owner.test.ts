@@ -1,4 +1,4 @@
-import { type OwnerState, thisProcess } from '@moult/aws';
+import { type OwnerState, thisProcess } from '@moult/aws/internal';
 import { expect, test } from 'vitest';
 import { MemoryObjects } from '../../testing/memory-objects.js';
 import { stateOfOwner, isStaleLock, noteOwner, readOwner } from './terraform-owner.js';

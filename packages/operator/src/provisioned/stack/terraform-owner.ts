@@ -1,5 +1,12 @@
 import { PutObjectCommand, type S3Client } from '@aws-sdk/client-s3';
-import { type Owner, type OwnerState, ownerState, ownerText, parseOwner, tryParseRecord } from '@moult/aws';
+import {
+  type Owner,
+  type OwnerState,
+  ownerState,
+  ownerText,
+  parseOwner,
+  tryParseRecord,
+} from '@moult/aws/internal';
 import { z } from 'zod';
 import { readObject } from '../../account/read-object.js';
 

@@ -1,6 +1,6 @@
 import type { Volume } from '@aws-sdk/client-ec2';
-import { volumesBeingModified } from '@moult/aws';
-import { type ClusterSpec, planAddresses } from '@moult/cluster-stack';
+import { volumesBeingModified } from '@moult/aws/internal';
+import { type ClusterSpec, planAddresses } from '@moult/cluster-stack/internal';
 import { CommandFailed } from '@moult/service';
 import { type ClusterSession, readCurrentStackState } from '../session/cluster-session.js';
 import { volumesIn } from '../session/stack-state.js';

@@ -1,4 +1,4 @@
-import { gated, withThrottleRetry } from '@moult/aws';
+import { gated, withThrottleRetry } from '@moult/aws/internal';
 import {
   type ClusterSession,
   type LeasedSession,

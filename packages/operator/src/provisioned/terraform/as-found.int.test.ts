@@ -11,8 +11,10 @@ import {
 } from '@aws-sdk/client-ec2';
 import { TagRoleCommand } from '@aws-sdk/client-iam';
 import { CreateBucketCommand } from '@aws-sdk/client-s3';
-import { type Clients, closeClients, newClients } from '@moult/aws';
-import { type ClusterSpec, synthesiseCluster } from '@moult/cluster-stack';
+import { newClients } from '@moult/aws';
+import { type Clients, closeClients } from '@moult/aws/internal';
+import { synthesiseCluster } from '@moult/cluster-stack';
+import type { ClusterSpec } from '@moult/cluster-stack/internal';
 import { LocalCloud } from '@moult/local-cloud';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { readStackState } from '../session/stack-state.js';

@@ -1,4 +1,4 @@
-import { terminalLine } from '@moult/image-builder';
+import { terminalLine } from '@moult/image-builder/internal';
 import { expect, test } from 'vitest';
 import { changeLines } from '../stack/change-lines.js';
 import { differencesIn } from './differences.js';

@@ -1,4 +1,4 @@
-import { dateTimeText, spanText } from '@moult/rolling-upgrade';
+import { dateTimeText, spanText } from '@moult/rolling-upgrade/internal';
 import type { Diagnostic } from './messages.js';
 
 /** A failure of Terraform in one sentence, and what to do about it. */

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { variable } from '@moult/aws';
+import { variable } from '@moult/aws/internal';
 import { z } from 'zod';
 import { oldestTerraform } from './explain.js';
 

@@ -1,4 +1,4 @@
-import { type ClusterSpec, parseNodeNumber } from '@moult/cluster-stack';
+import { type ClusterSpec, parseNodeNumber } from '@moult/cluster-stack/internal';
 import type { PlannedChange } from './messages.js';
 
 /** A change that must not happen, and why. */

@@ -1,4 +1,4 @@
-import type { TerraformCall } from '@moult/report';
+import type { TerraformCall } from '@moult/report/internal';
 import type { Deadlines } from './deadlines.js';
 import type { TerraformMessage } from './messages.js';
 

@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path';
-import { withLoginProcess } from '@moult/aws';
-import { spanText } from '@moult/rolling-upgrade';
+import { withLoginProcess } from '@moult/aws/internal';
+import { spanText } from '@moult/rolling-upgrade/internal';
 import { bindAccount } from './bind-account.js';
 import { deadlines, type TerraformWork } from './deadlines.js';
 import { differencesIn } from './differences.js';

@@ -1,6 +1,6 @@
 import { readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import type { Environment } from '@moult/report';
+import type { Environment } from '@moult/report/internal';
 import { z } from 'zod';
 import { commandVariables } from '../../account/cloud-access.js';
 import { childEnvironment } from '../../program/child-environment.js';

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { formatPlatform, providerVersion } from '@moult/operator/provider-cache';
+import { formatPlatform, providerVersion } from '@moult/operator/internal/provider-cache';
 import { execa } from 'execa';
 import { zipSync } from 'fflate';
 import { fetchWithin } from '../fetch.js';

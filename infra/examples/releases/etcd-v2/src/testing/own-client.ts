@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { etcdMember } from '@moult/etcd-probe/service';
+import { etcdMember } from '@moult/etcd-probe/internal';
 import type { Laboratory } from '@moult/laboratory';
-import type { ObservedCluster } from '@moult/operator';
+import type { ObservedCluster } from '@moult/operator/internal';
 
 type Member = Awaited<ReturnType<typeof etcdMember>>;
 

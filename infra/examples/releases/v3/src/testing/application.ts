@@ -1,4 +1,5 @@
-import { consulClient, ConsulRefused, httpTransport } from '@moult/consul-probe';
+import { consulClient, httpTransport } from '@moult/consul-probe';
+import { ConsulRefused } from '@moult/consul-probe/internal';
 import { Application, type Laboratory } from '@moult/laboratory';
 
 /** The output of `access issue --json`. */

@@ -1,9 +1,7 @@
-export { accessFrom, accessTo, type CloudAccess, type LocalEndpoint } from './account/cloud-access.js';
+export { accessFrom, accessTo, type CloudAccess } from './account/cloud-access.js';
 export { defaultStateBucket } from './account/default-state-bucket.js';
 export { verifyBucketOwner } from './account/state-bucket.js';
-export { type KeyFile, readKeyFile } from './account/key-file.js';
-export { sshKeyPaths, type SshKeyPaths } from './account/ssh-config.js';
-export { sshRoute, type SshRoute, type SshRouteRequest } from './account/ssh-route.js';
+export { sshRoute, type SshRouteRequest } from './account/ssh-route.js';
 export { adopt, checkBeforeMove } from './adopted/adopt.js';
 export { hintsFor } from './adopted/adopted-command-hints.js';
 export { checkImage } from './adopted/check-image.js';
@@ -14,55 +12,42 @@ export { withSavedRoute } from './adopted/cluster/saved-route.js';
 export { adoptableService, type ServiceEntry } from './adopted/cluster/services.js';
 export { adoptedCluster, releaseAdopted } from './adopted/commands.js';
 export { connectAdopted } from './adopted/connect-adopted.js';
-export { readManagedAdopted, runRecordsOf } from './adopted/managed-adopted.js';
+export { runRecordsOf } from './adopted/managed-adopted.js';
 export { moveRootData } from './adopted/move-root-data.js';
-export { openAdopted } from './adopted/open-adopted.js';
 export { policyFor } from './adopted/policy-for.js';
 export { surveyCluster } from './adopted/survey/survey-cluster.js';
 export { readTerraformState, type TerraformSeen } from './adopted/survey/terraform-state.js';
 export type { Config } from './config/config.js';
-export { ConfigUnreadable, loadConfigFile } from './config/load.js';
-export { type Layers, mergeConfig, type Merged } from './config/merge.js';
+export { ConfigUnreadable } from './config/load.js';
+export { mergeConfig } from './config/merge.js';
 export { sources } from './config/sources.js';
-export { childEnvironment, type ChildProgram } from './program/child-environment.js';
+export { childEnvironment } from './program/child-environment.js';
 export { confirmer, type Terminal, terminalOf } from './program/confirm.js';
 export { type Interrupts, neverInterrupted, onSignals } from './program/interrupts.js';
 export { readTextFile } from './program/read-text-file.js';
 export { findingLines } from './adopted/survey/finding.js';
 export { printJson, say } from './program/say.js';
-export {
-  type AccessOptions,
-  type AccessRequest,
-  accessRequest,
-  readPolicyFile,
-} from './provisioned/commands/access-request.js';
-export { access, type AccessDialog } from './provisioned/commands/access.js';
-export {
-  type ClusterResources,
-  listClusterResources,
-  resourceLines,
-} from './provisioned/commands/cluster-resources.js';
+export { type AccessOptions, accessRequest, readPolicyFile } from './provisioned/commands/access-request.js';
+export { access } from './provisioned/commands/access.js';
+export { listClusterResources, resourceLines } from './provisioned/commands/cluster-resources.js';
 export { connect } from './provisioned/commands/connect.js';
-export type { Created } from './provisioned/commands/create.js';
-export { destroy, type DestroyRequest } from './provisioned/commands/destroy.js';
-export { readReleaseStatus as status, type ReleaseStatus as Status } from './cluster/release-status.js';
+export { destroy } from './provisioned/commands/destroy.js';
+export { readReleaseStatus as status } from './cluster/release-status.js';
 export { outputs } from './provisioned/commands/outputs.js';
 export { policy } from './provisioned/commands/policy.js';
 export { policyToPrint } from './program/policy-parts.js';
 export { preflight } from './provisioned/commands/preflight.js';
-export { type RemovalTarget, removeEnvironment } from './provisioned/commands/remove-environment.js';
+export { removeEnvironment } from './provisioned/commands/remove-environment.js';
 export { upgradeWithBackup } from './backup/release-backup.js';
 export { create } from './provisioned/commands/create.js';
 export { plan, rollback } from './provisioned/commands/operate.js';
-export type { ClusterSession } from './provisioned/session/cluster-session.js';
+export { type ClusterSession, recordsOf } from './provisioned/session/cluster-session.js';
 export { abandonRestore } from './backup/abandon-restore.js';
 export { restore } from './backup/restore.js';
-export { restoreDefined } from './defined/restore.js';
-export { confirmEmptyVolumes } from './provisioned/commands/confirm-empty-volumes.js';
 export { renewCertificates } from './provisioned/commands/renew-certificates.js';
-export { setup, type SetupParts } from './provisioned/commands/setup.js';
-export { sweep, sweepAll, type SweptEnvironment } from './provisioned/commands/sweep.js';
-export { testCreate, type ThrowawayOptions } from './provisioned/commands/test-create.js';
+export { setup } from './provisioned/commands/setup.js';
+export { sweepAll } from './provisioned/commands/sweep.js';
+export { testCreate } from './provisioned/commands/test-create.js';
 export { testUpgrade } from './provisioned/commands/test-upgrade.js';
 export {
   type KeptEnvironment,
@@ -74,44 +59,35 @@ export {
 export {
   type ClusterTarget,
   type ObservedCluster,
-  openCluster,
-  type OpenCluster,
   openForObservation,
-  type RunTarget,
 } from './provisioned/engine/open-cluster.js';
-export { releaseOf, type ReleaseParts } from './provisioned/engine/release-of.js';
 export { type Finding, findingLine } from './provisioned/preflight/finding.js';
 export type { ClusterRelease } from './provisioned/release/desired-deployment.js';
-export { operatorSecrets, recordsOf } from './provisioned/session/cluster-session.js';
 export type { SessionOptions } from './provisioned/session/open-session.js';
 export { defaults } from './provisioned/session/resolve-settings.js';
 export { type Invocation, withSession, withSessionOptions } from './provisioned/session/with-session.js';
 export { readStackDescription } from './provisioned/stack/read-stack-description.js';
 export { findTerraform } from './provisioned/terraform/find-terraform.js';
-export { type Forbidden, forbiddenChanges } from './provisioned/terraform/guard.js';
-export type { TerraformSettings } from './provisioned/terraform/settings.js';
-export { Terraform, TerraformFailed } from './provisioned/terraform/terraform.js';
+export { Terraform } from './provisioned/terraform/terraform.js';
 export { toolVersions } from './provisioned/terraform/tool-versions.js';
 export { type CommandHints, commandHints, type ReleaseCommandName } from './render/command-hints.js';
-export { describeRunEnd, type RunEnding } from './render/describe-run-end.js';
-export { type Leadership, leadershipOf } from './render/leadership.js';
+export { describeRunEnd } from './render/describe-run-end.js';
+export { leadershipOf } from './render/leadership.js';
 export { printedPlan } from './render/plan-lines.js';
-export { linesFor, nothingShown, type Shown } from './render/run-lines.js';
 export { shellWord } from './render/shell-word.js';
 export { withAppliedChanges } from './report/applied-changes.js';
 export { machineDescription } from './report/environment.js';
 export { controlRun } from './rollout/control-run.js';
-export { rulesForRun } from './rollout/execute-run.js';
 export { finalizeCluster } from './rollout/finalize.js';
 export { switchOverAdopted } from './switchover/switchover-commands.js';
 export { journal, type JournalOptions } from './rollout/journal.js';
 export type { ManagedCluster } from './rollout/managed-cluster.js';
-export { clusterValues, noMembersSeen, observerOf } from './rollout/members.js';
+export { clusterValues, noMembersSeen } from './rollout/members.js';
 export { planCluster } from './rollout/plan.js';
 export { rollBackCluster } from './rollout/rollback.js';
 export { clusterStatus } from './rollout/status.js';
 export { upgradeCluster } from './rollout/upgrade.js';
-export { type ClusterDefinition, defineCluster } from './config/define-cluster.js';
+export type { ClusterDefinition } from './config/define-cluster.js';
 export { checkDefinition, loadClusters, selectCluster, selectClusters } from './definition/load.js';
 export { findDescriptionDigest } from './defined/rehearsal-gate.js';
 export {
@@ -126,8 +102,7 @@ export {
   recipeDigest,
   type ResolvedCluster,
 } from './definition/resolved.js';
-export { accessSettings } from './definition/settings.js';
-export { adoptedChange, rehearseAdopted, requireAdoptedAs } from './defined/adopted-change.js';
+export { rehearseAdopted } from './defined/adopted-change.js';
 export {
   type DefinedCluster,
   definedCluster,
@@ -138,11 +113,8 @@ export {
 export { toDeployment as definedRelease } from './defined/defined-release.js';
 export { compareGuestScripts } from './defined/guest-scripts.js';
 export { imageDefinition } from './defined/image-definition.js';
-export { applyChange, type Change, planChange } from './defined/plan-and-apply.js';
-export { provisionedChange } from './defined/provisioned-change.js';
 export { type CopySource, readCopySource } from './defined/copy-source.js';
 export { runningSource } from './defined/running.js';
-export { finalizeDefined, repairDefined, replaceDefined, rollBackDefined } from './defined/recover.js';
 export { parseChecks } from './checks/runner-checks.js';
 export { moultBuild } from './program/moult-build.js';
 export { columnLines } from './render/column-lines.js';
@@ -151,7 +123,7 @@ export { buildFromScript } from './build/build-from-script.js';
 export { buildImages } from './build/build-images.js';
 export { prepareForBackup } from './backup/initial-size.js';
 export { differences } from './definition/differences.js';
-export { refuseUnrehearsedUpgrade, withChecksOf, withDefinedChecks } from './defined/adopted-guard.js';
+export { refuseUnrehearsedUpgrade, withDefinedChecks } from './defined/adopted-guard.js';
 export { findMixedEdits, refusedEdits } from './defined/change-notes.js';
 export { replace } from './provisioned/commands/replace.js';
 export { currentRun } from './operations/current-run.js';

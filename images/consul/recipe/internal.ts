@@ -1,0 +1,1 @@
+export { debianConsul, hashicorpConsul } from './consul-sources.js';

@@ -1,0 +1,18 @@
+export type { Tls } from '@moult/member-probe/internal';
+export { EtcdRefused } from './client/refusal.js';
+export type { EtcdClient } from './client/client.js';
+export { newLogin } from './client/login.js';
+export type { ClusterSeen } from './gather/seen.js';
+export type { ClusterHealth } from './health/health.js';
+export { describeMemberReason } from './health/reason.js';
+export { etcdSecretNames } from './secrets/new-etcd-secrets.js';
+export { newKeptAuthority, readAuthority } from '@moult/member-probe/internal/certificates';
+export { ensureEtcdSecrets } from './secrets/ensure-etcd-secrets.js';
+export { etcdService } from './service/etcd-service.js';
+export { type EtcdReach, memberOf as etcdMember } from './access/reach.js';
+export { etcdLoadScript } from './service/backup.js';
+export { etcdRebuild } from './service/rebuild.js';
+export { createCertificateSupport } from './service/certificates.js';
+export { etcdResize } from './service/resize.js';
+export { etcdDiagnostics } from './service/diagnostics.js';
+export { etcdClientPorts } from './service/client-ports.js';

@@ -1,0 +1,10 @@
+export { baseImageId } from './base-image.js';
+export { cleanup } from './machines/cleanup.js';
+export type { HostWiring, StartOptions } from './options.js';
+export type { MachineSummary } from './machine-list.js';
+export type { CallRecord } from './endpoint/calls.js';
+export type { MachineControl, MachineHost, MachineSpec, NetworkHost, VolumeHost } from './machines/port.js';
+export { blocksOfThisMachine } from './machines/conflicts.js';
+export { runningClouds } from './running-clouds.js';
+export type { Fault } from './faults/fault.js';
+export { createMemoryHost } from './machines/memory-host.js';

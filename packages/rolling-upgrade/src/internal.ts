@@ -1,0 +1,87 @@
+export {
+  type Deadlines,
+  deadlinesOf,
+  defaultSettings,
+  settingsSchema,
+  type Settings,
+} from './model/settings.js';
+export type { Image, NodeSpec, Release, StrategyName } from './model/release.js';
+export type {
+  CloudSeen,
+  GuardSeen,
+  GuestSeen,
+  InstanceSeen,
+  Loss,
+  DisksSeen,
+  MemberSeen,
+  MemberSilence,
+  MemberWork,
+  Observation,
+  ReplicaGroup,
+  ServiceCrash,
+  ServiceSeen,
+  VolumeSeen,
+  VolumeSnapshotSeen,
+} from './model/observation.js';
+export type { UnsafeSetting } from './model/unsafe-setting.js';
+export { describeDowntime, type Downtime } from './model/downtime.js';
+export { listDowntime } from './plan/downtime.js';
+export type { StateAtRisk } from './model/state-at-risk.js';
+export type { AgentSeen } from './model/agent.js';
+export type { AbsenceLimit, DataRepair, DataRepairSchedule } from './model/data-repair.js';
+export { listOutlasted } from './plan/catch-up.js';
+export { isShort, toRebuildGroup, weakestGroup } from './model/groups.js';
+export type { ImageCheck, ImageRequirement } from './model/image-check.js';
+export type { KnownRoot, RootsAsked, RootsSeen, RootTaskSeen } from './model/roots.js';
+export {
+  type DataStep,
+  nodeOfSubject,
+  type RootStep,
+  type StepName,
+  type Subject,
+} from './model/step-name.js';
+export { errorMessage } from './model/error-message.js';
+export { quorumOf, toleranceOf } from './model/quorum.js';
+export { formatNames } from './model/format-names.js';
+export { clockText, dateText, dateTimeText, secondsText, spanText } from './model/time-text.js';
+export type { Planned, PlanRequest } from './plan/plan-upgrade.js';
+export { isPlannedChange } from './plan/order.js';
+export type { Intent, Move, Plan } from './plan/plan.js';
+export type { LookFocus, PendingUndo, ServiceCall } from './model/service-call.js';
+export type { Refusal } from './plan/refusal.js';
+export { credentialsWarnings, scarceDisks, warningsOf } from './plan/warnings.js';
+export { hasLeader, isDescribed, isUnproved, minBakeMsOf } from './plan/traits.js';
+export type { Ruling, WayBack } from './plan/service-rules.js';
+export type { Effect, Result } from './journal/effect.js';
+export { type Entry, entrySchema, type Fact } from './journal/fact.js';
+export { type Halt, type HaltCause, haltCause } from './journal/halt.js';
+export type { GateName } from './model/gate-name.js';
+export type { Verdict } from './journal/verdict.js';
+export { replay } from './journal/advance.js';
+export { guardFound } from './journal/guard-left.js';
+export { rootOf } from './plan/root-volumes.js';
+export { hasPassed, nothingYet, type Phase, type Progress } from './journal/progress.js';
+export { parseEntry, type Journal } from './journal/journal.js';
+export type { Held, Lease, LeaseAnswer } from './journal/lease.js';
+export { findCatchUpRisk, findInvalidDeadline } from './decide/raise-deadlines.js';
+export {
+  findInvalidMemberMs,
+  findMemberMs,
+  isQueryTimeout,
+  maxRaisedMemberMs,
+} from './decide/raise-member-timeout.js';
+export { type AbortWait, findAbortWait } from './decide/abort-wait.js';
+export type { Ask, DeadlineRequest, MemberTimeoutRequest } from './perform/request.js';
+export type { LookPorts } from './perform/gather.js';
+export type { CheckEvent, CheckResult, RunningCheck } from './perform/check.js';
+export type { CheckPoint, PlannedCheck } from './model/check.js';
+export type { Outcome } from './perform/outcome.js';
+export type { RunEnd, RunEvent, StopSignal } from './perform/events.js';
+export type { Call } from './perform/call.js';
+export type { Attachments, Clock, EffectOf, Observer, Guests, Machines } from './perform/ports.js';
+export { dataLossOf } from './plan/data-loss.js';
+export { type NodeTarget, nodeTargetSchema } from './model/node-targets.js';
+export type { Diagnosis } from './plan/diagnosis.js';
+export type { Selection } from './plan/repair.js';
+export { describeProblems, listProblems } from './model/list-problems.js';
+export type { MemberProblem, ProblemKind, Remedy } from './model/problem.js';

@@ -1,0 +1,1 @@
+export { cleanValue, decodeText } from './user-text.js';

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { etcd } from '@moult/etcd-probe/service';
-import { bakerySubnet, imageStore, Laboratory, settingsWith } from '@moult/laboratory';
+import { createBuildSubnet, imageStore, Laboratory, settingsWith } from '@moult/laboratory';
 import { clusterValues } from '@moult/operator/internal';
 import { workspace } from '@moult/rehearsal';
 import { expect, test } from 'vitest';
@@ -24,7 +24,7 @@ test('apply creates a defined cluster, is killed in its upgrade, and resumes wit
   const [instances, volumes] = [await lab.instances(), await lab.volumes()];
 
   await team.edit('3.5.16', '3.5.30');
-  await team.moult(`build --subnet ${await bakerySubnet(lab.clients.ec2)}`);
+  await team.moult(`build --subnet ${await createBuildSubnet(lab.clients.ec2)}`);
   await team.killMoult(apply, /take-down +✓/);
   const resumed = await team.moult(apply);
 

@@ -18,7 +18,7 @@ import {
   verdictLines,
 } from '@moult/rehearsal';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { lookAt } from './test-support/look-at.js';
+import { openPage } from './test-support/open-page.js';
 
 const consul = await loadRehearsal('consul');
 
@@ -161,8 +161,8 @@ test('the timeline shows each Terraform call of the upgrade, including the final
 });
 
 test('in a browser the page shows the verdict, lanes and write pauses, without errors or network requests', async () => {
-  await using looked = await lookAt(result.outcome.report.html);
-  const { page, errors, requests } = looked;
+  await using observed = await openPage(result.outcome.report.html);
+  const { page, errors, requests } = observed;
   expect(await page.locator('h1').innerText()).toBe(`✓ Passed: ${headlineOf(report).versions}`);
   expect(await page.locator('.tile strong').first().innerText()).toMatch(/^0 of [\d,]+$/);
   for (const { node } of report.nodes)

@@ -10,4 +10,4 @@ export {
 } from './released/baseline.js';
 export { checkOut, type Checkout } from './released/checkout.js';
 export { recordCloud, scrub } from './released/record-cloud.js';
-export { scratchWorkspace } from './workspace/scratch.js';
+export { createScratchWorkspace } from './workspace/scratch.js';

@@ -17,11 +17,11 @@ interface FrozenMachines extends Pick<ClusterRelease, 'image' | 'userData'> {
 }
 
 /** Declares the tests that keep a release frozen. `folder` is its source folder, which has its golden files. */
-export function frozenRelease(release: ClusterRelease, folder: string, machines: FrozenMachines): void {
+export function testFrozenRelease(release: ClusterRelease, folder: string, machines: FrozenMachines): void {
   test.each(frozenSpecs(release))(
     `what ${release.name} makes of Terraform is frozen: %s`,
     async (name, spec) => {
-      const made = await synthesised(release, spec);
+      const made = await synthesiseRelease(release, spec);
       // Read the golden file directly instead of using a file snapshot, because Vitest would create a missing file instead of failing.
       expect(made).toEqual(JSON.parse(readFileSync(join(folder, `__golden__/${name}.tf.json`), 'utf8')));
     },
@@ -48,7 +48,7 @@ export function frozenRelease(release: ClusterRelease, folder: string, machines:
   });
 }
 
-async function synthesised(
+async function synthesiseRelease(
   release: ClusterRelease,
   spec: Parameters<ClusterRelease['synthesise']>[0],
 ): Promise<unknown> {

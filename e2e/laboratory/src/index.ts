@@ -1,9 +1,9 @@
 export { Application } from './application.js';
-export { bakerySubnet } from './bakery.js';
+export { createBuildSubnet } from './bakery.js';
 export { scripts } from './built-in.js';
 export { ClientMachine } from './client-machine.js';
 export type { Moment } from './end-at.js';
-export { frozenRelease } from './frozen-release.js';
+export { testFrozenRelease } from './frozen-release.js';
 export { killsAround } from './kills-around.js';
 export { Laboratory } from './laboratory.js';
 export { takeBlock } from './own-block.js';
@@ -15,12 +15,12 @@ export { imageBuilder, imageStore } from './places.js';
 export {
   askPostgres,
   convertData,
-  foundAnew,
-  leaderOfPostgres,
+  reinitializeCluster,
+  findPostgresPrimary,
   postgresSettings,
-  seenOfPostgres,
+  observePostgres,
   writeToPostgres,
 } from './postgres.js';
 export { type ExpectedHalt, expectHalt, expectReason, expectReasons } from './reasons.js';
 export { settingsWith } from './settings.js';
-export type { Child, TypedEnd } from './typed.js';
+export type { Child, CommandEnd } from './run-command.js';

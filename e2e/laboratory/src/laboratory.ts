@@ -6,7 +6,7 @@ import { SshPool, newClients, S3Pins } from '@moult/aws';
 import {
   type Clients,
   closeClients,
-  clusterInstances,
+  listClusterInstances,
   ClusterSecrets,
   importKeyPair,
   listObjects,
@@ -20,12 +20,12 @@ import type { StartOptions } from '@moult/local-cloud/internal';
 import { type ObservedCluster, openForObservation } from '@moult/operator/internal';
 import { requireCapability, type ServiceDefinition } from '@moult/service';
 import { expect } from 'vitest';
-import { bakerySubnet } from './bakery.js';
+import { createBuildSubnet } from './bakery.js';
 import { scripts } from './built-in.js';
 import { PermissionAudit } from './permissions/permission-audit.js';
 import { amiImageStore, imageBuilder, imageStore } from './places.js';
 import { settingsWith } from './settings.js';
-import { type Interference, pasted, typed, type TypedEnd } from './typed.js';
+import { type Interference, runShellLine, runCommand, type CommandEnd } from './run-command.js';
 
 /** Timeout for an SSH connection to a running instance, and for a command on it (ms). */
 const machineMs = 30_000;
@@ -39,7 +39,7 @@ export class Laboratory implements AsyncDisposable {
   readonly bucket: string;
   readonly audit: PermissionAudit;
   /** The result of every command that was run here. */
-  readonly ends: TypedEnd[] = [];
+  readonly ends: CommandEnd[] = [];
   /** AWS credential variables for the commands. By default they run as the cloud's root user. */
   keys: Readonly<Record<string, string>> = {};
   readonly #login = newLoginKey('operator');
@@ -86,7 +86,7 @@ export class Laboratory implements AsyncDisposable {
     const { privateKey, publicKey } = this.#login;
     await writeFile(this.identity, privateKey, { mode: 0o600 });
     await importKeyPair(this.clients.ec2, { name: 'operator', publicKey, tags: {} });
-    const subnet = await bakerySubnet(this.clients.ec2);
+    const subnet = await createBuildSubnet(this.clients.ec2);
     // Existing images are reused. Builds run one at a time, because each boots instances.
     for (const folder of images) {
       const baked = await this.type([imageBuilder, 'build', folder, '--subnet', subnet]);
@@ -120,22 +120,22 @@ export class Laboratory implements AsyncDisposable {
       readonly environment?: string;
       readonly env?: Readonly<Record<string, string>>;
     } = {},
-  ): Promise<TypedEnd> {
-    const end = await typed(args, { ...this.env(more.environment ?? 'dev'), ...more.env }, more);
+  ): Promise<CommandEnd> {
+    const end = await runCommand(args, { ...this.env(more.environment ?? 'dev'), ...more.env }, more);
     this.ends.push(end);
     return end;
   }
 
   /** Runs the `next:` line of a command's output in a shell. Rejects if there is none. */
-  async pasteNext({ said }: TypedEnd): Promise<TypedEnd & { readonly line: string }> {
+  async pasteNext({ said }: CommandEnd): Promise<CommandEnd & { readonly line: string }> {
     const line = /^next: (.+)$/m.exec(said)?.[1];
     if (line === undefined) throw new Error(`it names no next command: ${said}`);
     return { ...(await this.paste(line)), line };
   }
 
   /** Runs a line in a shell in the checkout's folder. */
-  async paste(line: string, environment = 'dev'): Promise<TypedEnd> {
-    const end = await pasted(line, this.env(environment));
+  async paste(line: string, environment = 'dev'): Promise<CommandEnd> {
+    const end = await runShellLine(line, this.env(environment));
     this.ends.push(end);
     return end;
   }
@@ -247,14 +247,14 @@ export class Laboratory implements AsyncDisposable {
     return found.id;
   }
 
-  #machines(environment: string): ReturnType<typeof clusterInstances> {
-    return clusterInstances(this.clients.ec2Reads, { environment, cluster: this.service.name });
+  #machines(environment: string): ReturnType<typeof listClusterInstances> {
+    return listClusterInstances(this.clients.ec2Reads, { environment, cluster: this.service.name });
   }
 
   /** Ids of the data volumes by node. */
   async volumes(environment = 'dev'): Promise<Readonly<Record<string, string>>> {
-    const things = await listResources(this.clients.ec2Reads, environment);
-    return byNode(things.filter(({ kind, node }) => kind === 'volume' && node !== undefined));
+    const resources = await listResources(this.clients.ec2Reads, environment);
+    return byNode(resources.filter(({ kind, node }) => kind === 'volume' && node !== undefined));
   }
 
   /** The number of resources of each kind that have the environment's tags. */
@@ -277,8 +277,8 @@ export class Laboratory implements AsyncDisposable {
 
 /** Ids by node, in the order of the nodes. */
 function byNode(
-  things: readonly { readonly id: string; readonly node?: string | undefined }[],
+  resources: readonly { readonly id: string; readonly node?: string | undefined }[],
 ): Readonly<Record<string, string>> {
-  const pairs = things.map(({ node = '', id }): [string, string] => [node, id]);
+  const pairs = resources.map(({ node = '', id }): [string, string] => [node, id]);
   return Object.fromEntries(pairs.sort(([one], [other]) => one.localeCompare(other)));
 }

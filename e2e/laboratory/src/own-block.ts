@@ -1,5 +1,5 @@
 import { createServer } from 'node:net';
-import { blocksOfThisMachine } from '@moult/local-cloud/internal';
+import { listHostBlocks } from '@moult/local-cloud/internal';
 
 /**
  * Reserves the first free `10.x` block of a range for this process, across all test suites and checkouts on this host, and returns `x`. The
@@ -7,7 +7,7 @@ import { blocksOfThisMachine } from '@moult/local-cloud/internal';
  * routes, such as leftover bridges, are skipped.
  */
 export async function takeBlock(first: number, count: number): Promise<number> {
-  const routed = await blocksOfThisMachine();
+  const routed = await listHostBlocks();
   for (let block = first; block < first + count; block += 1) {
     if (routed.some((one) => one.startsWith(`10.${String(block)}.`))) continue;
     if (await isTaken(block)) return block;

@@ -1,5 +1,5 @@
 import { poll } from '@moult/aws/internal';
-import { postgresMember } from '@moult/postgres-probe/internal';
+import { connectToPostgres } from '@moult/postgres-probe/internal';
 import type { WriteKey } from './application.js';
 import type { Laboratory } from './laboratory.js';
 import { settingsWith } from './settings.js';
@@ -9,19 +9,19 @@ export const postgresSettings: string = settingsWith({ bakeMs: 10_000, canaryBak
 
 /** Writes as the superuser. */
 export const writeToPostgres: WriteKey = async (reach, { node, key }) => {
-  await (await postgresMember(reach, node)).writeKey({ key, value: 'written' });
+  await (await connectToPostgres(reach, node)).writeKey({ key, value: 'written' });
   return 'written';
 };
 
 /** Each member's version, and which of these keys it lacks. */
-export async function seenOfPostgres(
+export async function observePostgres(
   lab: Laboratory,
   keys: readonly string[] = [],
 ): Promise<readonly (readonly [version: string, missing: readonly string[]])[]> {
   await using opened = await lab.openForObservation();
   return await Promise.all(
     opened.reach.nodes.map(async (node) => {
-      const member = await postgresMember(opened.reach, node);
+      const member = await connectToPostgres(opened.reach, node);
       const { version } = await member.status();
       const found = new Set((await member.readKeys('')).map(({ key }) => key));
       return [version, keys.filter((key) => !found.has(key))] as const;
@@ -36,7 +36,7 @@ const foundedMs = 120_000;
  * Deletes all data and reinitializes the cluster with an older major version of PostgreSQL. The instances have both versions installed, so
  * this is the state of an upgrade just before the data conversion.
  */
-export async function foundAnew(lab: Laboratory, major: number): Promise<void> {
+export async function reinitializeCluster(lab: Laboratory, major: number): Promise<void> {
   const nodes = (await lab.describe()).nodes.map(({ name }) => name);
   const all = (command: string): Promise<unknown> =>
     Promise.all(nodes.map((node) => lab.root(node, command)));
@@ -53,7 +53,7 @@ export async function foundAnew(lab: Laboratory, major: number): Promise<void> {
   await using opened = await lab.openForObservation();
   await poll(
     async () => {
-      const answers = (await opened.eyes.driver.look(nodes)).members.map(({ answer }) => answer);
+      const answers = (await opened.observationPorts.driver.look(nodes)).members.map(({ answer }) => answer);
       // A standby accepts reads several seconds before Patroni makes it synchronous, and only then may it become the leader.
       const isReady = answers.every(
         (one) =>
@@ -79,7 +79,7 @@ export function askPostgres(lab: Laboratory, node: string, statement: string): P
 }
 
 /** The node whose PostgreSQL is the primary. */
-export async function leaderOfPostgres(lab: Laboratory): Promise<string> {
+export async function findPostgresPrimary(lab: Laboratory): Promise<string> {
   for (const { name } of (await lab.describe()).nodes)
     if ((await askPostgres(lab, name, 'select pg_is_in_recovery()').catch(() => '')) === 'f') return name;
   throw new Error('no member takes writes');

@@ -12,10 +12,10 @@ import {
 } from '@aws-sdk/client-ec2';
 import { newClients } from '@moult/aws';
 import {
-  callerIdentity,
+  readCallerIdentity,
   type Clients,
   closeClients,
-  clusterInstances,
+  listClusterInstances,
   listResources,
   poll,
   tagKeys,
@@ -46,7 +46,7 @@ let bucket: string;
 beforeAll(async () => {
   cloud = await LocalCloud.start({ strict: true, seed: 11, imageStore, baseImage: 'at-launch' });
   clients = connect();
-  bucket = defaultStateBucket((await callerIdentity(clients.sts)).account, cloud.region);
+  bucket = defaultStateBucket((await readCallerIdentity(clients.sts)).account, cloud.region);
   // Builds the images first, as in an account that has been used before. The rehearsal must reuse and keep them.
   const parts = { clients, watch: () => undefined, signal: new AbortController().signal };
   for (const { image } of [consul.from, consul.to])
@@ -96,7 +96,7 @@ async function killedRun(): Promise<RunRecord> {
       if (child.exitCode !== null) throw new Error((await end).err);
       const [one] = await readRecords(clients.s3, bucket);
       const of = { environment: one?.environment ?? 'none', cluster: consul.name };
-      const machines = await clusterInstances(clients.ec2Reads, of);
+      const machines = await listClusterInstances(clients.ec2Reads, of);
       return one !== undefined && machines.length > 0
         ? { kind: 'done', value: one }
         : { kind: 'not-yet', because: 'no machine' };
@@ -112,7 +112,7 @@ async function killedRun(): Promise<RunRecord> {
 async function bakeFor(record: RunRecord): Promise<{ readonly image: string; readonly volume: string }> {
   const baking = connect();
   tagBuildResources(baking.ec2Reads, record);
-  const [machine] = await clusterInstances(clients.ec2Reads, { ...record, cluster: consul.name });
+  const [machine] = await listClusterInstances(clients.ec2Reads, { ...record, cluster: consul.name });
   const mark = { Key: 'moult:build', Value: 'consul-v1' };
   const capture = new CreateImageCommand({
     InstanceId: machine?.id,

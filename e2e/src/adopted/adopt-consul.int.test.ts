@@ -47,8 +47,8 @@ test('Terraform-managed Consul servers with ACLs are adopted by name', async () 
 });
 
 test('a program that reads the Consul CLI’s variables reaches the servers through a tunnel', async () => {
-  const look = `fetch(process.env.CONSUL_HTTP_ADDR + '/v1/status/peers').then(async (answer) => console.log(await answer.text()))`;
-  const end = await owner.moult(['cluster', 'connect', 'kv', '--', process.execPath, '-e', look]);
+  const observation = `fetch(process.env.CONSUL_HTTP_ADDR + '/v1/status/peers').then(async (answer) => console.log(await answer.text()))`;
+  const end = await owner.moult(['cluster', 'connect', 'kv', '--', process.execPath, '-e', observation]);
   expect(code(end)).toBe('done');
   const servers = Object.values(await owner.nodes()).map(({ address }) => `${address}:8300`);
   expect((JSON.parse(end.data) as string[]).toSorted()).toEqual(servers.toSorted());

@@ -32,12 +32,12 @@ afterAll(async () => {
 /** Returns each member's version, retrying until all members respond, because one may be slow on a busy host. */
 async function versions(): Promise<readonly string[]> {
   for (;;) {
-    const found = await versionsSeen();
+    const found = await readVersions();
     if (!found.includes('silent')) return found;
   }
 }
 
-async function versionsSeen(): Promise<readonly string[]> {
+async function readVersions(): Promise<readonly string[]> {
   const { data, said } = await owner.moult(['cluster', 'status', 'kv', '--json']);
   expect(data, said).not.toBe('');
   const { members } = JSON.parse(data) as { members: { answer: { version?: string } }[] };
@@ -59,9 +59,9 @@ test('a Terraform-managed cluster with the team’s own images is adopted by tag
 });
 
 test('a program that reads etcdctl’s variables reaches every member through a tunnel', async () => {
-  const look = `for (const url of process.env.ETCDCTL_ENDPOINTS.split(','))
+  const observation = `for (const url of process.env.ETCDCTL_ENDPOINTS.split(','))
     fetch(url + '/version').then(async (answer) => console.log((await answer.json()).etcdserver))`;
-  const end = await owner.moult(['cluster', 'connect', 'kv', '--', process.execPath, '-e', look]);
+  const end = await owner.moult(['cluster', 'connect', 'kv', '--', process.execPath, '-e', observation]);
   expect(code(end)).toBe('done');
   expect(end.data.split('\n')).toEqual(['3.4.23', '3.4.23', '3.4.23']);
 });

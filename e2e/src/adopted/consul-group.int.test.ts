@@ -6,7 +6,7 @@ import {
   DescribeVolumesCommand,
 } from '@aws-sdk/client-ec2';
 import { GroupSuspension } from '@moult/aws/internal';
-import { bakerySubnet, expectReason } from '@moult/laboratory';
+import { createBuildSubnet, expectReason } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { type Ended, OwnersCluster } from './owners-cluster.js';
 import { OwnersTraffic } from './owners-traffic.js';
@@ -29,7 +29,7 @@ beforeAll(async () => {
     owner.token,
   );
   await vi.waitUntil(() => application.writes > 10, { timeout: 120_000 });
-  subnet = await bakerySubnet(owner.place.clients.ec2);
+  subnet = await createBuildSubnet(owner.place.clients.ec2);
 });
 
 afterAll(async () => {
@@ -150,13 +150,13 @@ test('without the suspension the group replaces an instance that gets a new root
     new CreateReplaceRootVolumeTaskCommand({ InstanceId, ImageId: image, DeleteReplacedRootVolume: true }),
   );
   const newcomers = async () => (await group()).instances.filter((id) => !ids.includes(id));
-  const patience = { timeout: 180_000, interval: 1_000 };
-  await expect.poll(newcomers, patience).toHaveLength(1);
+  const polling = { timeout: 180_000, interval: 1_000 };
+  await expect.poll(newcomers, polling).toHaveLength(1);
   expect((await group()).instances.filter((id) => ids.includes(id))).toEqual(others);
   const Filters = [{ Name: 'tag:Name', Values: ['*-data'] }];
   const states = async () =>
     (await ec2Reads.send(new DescribeVolumesCommand({ Filters }))).Volumes?.map(
       ({ State }) => State,
     ).toSorted();
-  await expect.poll(states, patience).toEqual(['available', 'in-use', 'in-use']);
+  await expect.poll(states, polling).toEqual(['available', 'in-use', 'in-use']);
 });

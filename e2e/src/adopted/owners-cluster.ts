@@ -5,7 +5,7 @@ import { basename, join, resolve } from 'node:path';
 import { DescribeImagesCommand } from '@aws-sdk/client-ec2';
 import { newLoginKey, poll, RootSshPool, SshFailed, type SshSession } from '@moult/aws/internal';
 import { loadDefinition } from '@moult/image-builder';
-import { bakerySubnet } from '@moult/laboratory';
+import { createBuildSubnet } from '@moult/laboratory';
 import { openCloud, provideImage, type RehearsalCloud, workspace } from '@moult/rehearsal';
 import { execa } from 'execa';
 import { z } from 'zod';
@@ -267,6 +267,6 @@ async function buildImage(
     if (event.kind === 'step-started') say(`${folder}: the next step`);
   };
   const { signal } = new AbortController();
-  const subnetId = await bakerySubnet(clients.ec2);
+  const subnetId = await createBuildSubnet(clients.ec2);
   return (await provideImage(definition, { clients, watch, signal, subnetId })).imageId;
 }

@@ -11,7 +11,7 @@ export interface Client {
 }
 
 /** After this timeout (ms), a client tries another member. */
-const patienceMs = 2_000;
+const timeoutMs = 2_000;
 
 const coded = (text: string): string => Buffer.from(text).toString('base64');
 const values = z.array(z.object({ Value: z.string() }));
@@ -129,7 +129,7 @@ async function ask(url: string, method: string, body?: unknown, token = ''): Pro
   const asked = {
     method,
     headers: token === '' ? {} : { 'X-Consul-Token': token },
-    signal: AbortSignal.timeout(patienceMs),
+    signal: AbortSignal.timeout(timeoutMs),
     ...(body === undefined ? {} : { body: typeof body === 'string' ? body : JSON.stringify(body) }),
   };
   const answer = await fetch(url, asked);

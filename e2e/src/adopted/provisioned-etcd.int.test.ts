@@ -1,7 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { GetObjectCommand, ListBucketsCommand, ListObjectsV2Command } from '@aws-sdk/client-s3';
-import { bakerySubnet, expectReasons } from '@moult/laboratory';
+import { createBuildSubnet, expectReasons } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Ended, OwnersCluster } from './owners-cluster.js';
 import { OwnersTraffic } from './owners-traffic.js';
@@ -85,7 +85,7 @@ test('the install script with the printed drop-in makes an image, and the plan l
   const folder = '/etc/systemd/system/etcd.service.d';
   const text = `${await installScript('trixie')}mkdir ${folder}\necho '${dropIn}' >${folder}/data.conf\n`;
   const script = await owner.keep('install.sh', text);
-  const subnet = await bakerySubnet(owner.place.clients.ec2);
+  const subnet = await createBuildSubnet(owner.place.clients.ec2);
   const built = await succeeds(
     `build --base ${owner.images.v1} --script ${script} --name own-provisioned --subnet ${subnet}`,
   );

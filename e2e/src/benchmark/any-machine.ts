@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { SshPool } from '@moult/aws';
-import { clusterInstances, type HostKey, type Pins, type SshSession } from '@moult/aws/internal';
+import { listClusterInstances, type HostKey, type Pins, type SshSession } from '@moult/aws/internal';
 import { type ClusterConnection, requireCapability } from '@moult/service';
 import type { Procedure } from './nodes.js';
 
@@ -30,8 +30,8 @@ export async function onAnyMachine({
     hostOf: ({ privateAddress }) => privateAddress,
   });
   let open: readonly { readonly node: string | undefined; readonly ssh: SshSession }[] = [];
-  const look = async (limitMs: number): Promise<void> => {
-    const all = await clusterInstances(ec2Reads, description);
+  const observe = async (limitMs: number): Promise<void> => {
+    const all = await listClusterInstances(ec2Reads, description);
     const alive = all.filter(({ state }) => state === 'pending' || state === 'running');
     pool.keepOnly(alive.map(({ id }) => id));
     const tried = await Promise.allSettled(
@@ -39,13 +39,13 @@ export async function onAnyMachine({
     );
     open = tried.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
   };
-  await look(60_000);
+  await observe(60_000);
   const ended = new AbortController();
-  const looking = (async () => {
-    while (!ended.signal.aborted) await Promise.all([look(everyMs), sleep(everyMs)]);
+  const observing = (async () => {
+    while (!ended.signal.aborted) await Promise.all([observe(everyMs), sleep(everyMs)]);
   })();
   // Avoid an unhandled rejection from the background polling for new instances. Its error is thrown when the connection is disposed.
-  looking.catch(() => undefined);
+  observing.catch(() => undefined);
   return {
     ...reach,
     forward: (node, port) =>
@@ -54,7 +54,7 @@ export async function onAnyMachine({
       ),
     async [Symbol.asyncDispose]() {
       ended.abort();
-      await looking.finally(() => pool[Symbol.asyncDispose]());
+      await observing.finally(() => pool[Symbol.asyncDispose]());
     },
   };
 }

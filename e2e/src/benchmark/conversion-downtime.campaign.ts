@@ -1,10 +1,10 @@
 import { dataPath } from '@moult/aws/internal';
 import {
   askPostgres,
-  foundAnew,
+  reinitializeCluster,
   imageStore,
   Laboratory,
-  leaderOfPostgres,
+  findPostgresPrimary,
   postgresSettings,
   scripts,
 } from '@moult/laboratory';
@@ -28,8 +28,8 @@ test('PostgreSQL is converted from 15 to 17, at one and ten times the size', asy
   expect(made.code, made.said).toBe(0);
   const nodes = (await lab.describe()).nodes.map(({ name }) => name);
   for (const size of sizes) {
-    await foundAnew(lab, 15);
-    const primary = await leaderOfPostgres(lab);
+    await reinitializeCluster(lab, 15);
+    const primary = await findPostgresPrimary(lab);
     await askPostgres(lab, primary, 'create table ballast (value text)');
     for (let batch = 0; batch < size; batch += 1) await askPostgres(lab, primary, addRows);
     const expected = await askPostgres(lab, primary, checksum);

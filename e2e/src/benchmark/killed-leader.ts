@@ -69,7 +69,7 @@ export async function compareWithKilledLeader(options: KilledLeaderOptions): Pro
       say,
       interrupts: neverInterrupted(),
       home: folder,
-      typed: commandHints(service.from.name, 'upgrade', 'nx'),
+      hints: commandHints(service.from.name, 'upgrade', 'nx'),
     },
     lifeMs,
   );
@@ -121,9 +121,9 @@ async function provideImages({ place, service }: KilledLeaderOptions): Promise<v
 async function measureUpgrade(
   { service, seed }: KilledLeaderOptions,
   session: ClusterSession,
-  { way, reach }: WatchedCluster,
+  { route, reach }: WatchedCluster,
 ): Promise<number> {
-  using clients = await startClients({ way, seed, prefix: 'rehearsal/upgrade/', host: null });
+  using clients = await startClients({ route, seed, prefix: 'rehearsal/upgrade/', host: null });
   const watch = new RunWatch();
   watch.onReplaced = (replaced) => clients.inPlace(reach.nodes.filter((node) => !replaced.has(node)));
   const code = await upgradeWithBackup({
@@ -143,13 +143,13 @@ async function measureUpgrade(
 async function measureKill(
   { service, seed }: KilledLeaderOptions,
   cloud: LocalCloud,
-  { way, reach }: WatchedCluster,
+  { route, reach }: WatchedCluster,
 ): Promise<number> {
   const node = await findLeader(service, reach);
-  const volume = way.description.nodes.find(({ name }) => name === node)?.volumeId ?? '';
+  const volume = route.description.nodes.find(({ name }) => name === node)?.volumeId ?? '';
   const machine = cloud.machines().find(({ volumes }) => volumes.includes(volume));
   if (machine === undefined) throw new Error(`no instance has the data volume of ${node}`);
-  using clients = await startClients({ way, seed, prefix: 'rehearsal/killed/', host: null });
+  using clients = await startClients({ route, seed, prefix: 'rehearsal/killed/', host: null });
   await sleep(beforeMs);
   // Clients avoid a node that is being replaced. For a fair comparison, they are told to avoid the killed node too.
   clients.inPlace(reach.nodes.filter((name) => name !== node));

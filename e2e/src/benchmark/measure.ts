@@ -74,7 +74,7 @@ export async function measure(
       say,
       interrupts: neverInterrupted(),
       home: join(folder, 'work'),
-      typed: commandHints(service.from.name, 'upgrade', 'nx'),
+      hints: commandHints(service.from.name, 'upgrade', 'nx'),
     },
     lifeMs,
   );

@@ -1,6 +1,6 @@
 import { DescribeInstancesCommand, type Instance } from '@aws-sdk/client-ec2';
 import { dial, readHostKeys } from '@moult/aws';
-import { clusterInstances, poll, type SshSession } from '@moult/aws/internal';
+import { listClusterInstances, poll, type SshSession } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { ClusterSession } from '@moult/operator/internal';
 import type { Stretch } from '@moult/report/internal';
@@ -30,7 +30,7 @@ export async function instancesByNode({
   description,
 }: Procedure): Promise<ReadonlyMap<string, Instance>> {
   const { ec2Reads } = clusterSession.clients;
-  const known = await clusterInstances(ec2Reads, description);
+  const known = await listClusterInstances(ec2Reads, description);
   const InstanceIds = known.map(({ id }) => id);
   const { Reservations = [] } = await ec2Reads.send(new DescribeInstancesCommand({ InstanceIds }));
   const all = Reservations.flatMap(({ Instances = [] }) => Instances);

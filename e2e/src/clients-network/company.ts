@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DescribeInstancesCommand } from '@aws-sdk/client-ec2';
 import { readHostKeys } from '@moult/aws';
-import { clusterInstances, connect, newLoginKey, type SshSession, viaTarget } from '@moult/aws/internal';
+import { listClusterInstances, connect, newLoginKey, type SshSession, viaTarget } from '@moult/aws/internal';
 import { type Entry, parseEntry } from '@moult/rolling-upgrade/internal';
 import { openCloud, type RehearsalCloud, workspace } from '@moult/rehearsal';
 import { execa } from 'execa';
@@ -153,7 +153,7 @@ export class Company implements AsyncDisposable {
   /** The public address of each running instance of a cluster; null if it has none. */
   async publicAddresses(cluster: string): Promise<readonly (string | null)[]> {
     const of = { environment: 'live', cluster };
-    const machines = await clusterInstances(this.place.clients.ec2Reads, of);
+    const machines = await listClusterInstances(this.place.clients.ec2Reads, of);
     return machines
       .filter(({ state }) => state === 'running')
       .map(({ publicAddress }) => publicAddress ?? null);

@@ -2,7 +2,7 @@ import { GetSubnetCidrReservationsCommand } from '@aws-sdk/client-ec2';
 import { ClusterSecrets } from '@moult/aws/internal';
 import { loadDefinition } from '@moult/image-builder';
 import { join } from 'node:path';
-import { bakerySubnet, expectReason } from '@moult/laboratory';
+import { createBuildSubnet, expectReason } from '@moult/laboratory';
 import { provideImage, workspace } from '@moult/rehearsal';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { z } from 'zod';
@@ -64,7 +64,7 @@ beforeAll(async () => {
   company = await Company.make(say);
   const { signal } = new AbortController();
   const { clients } = company.place;
-  const subnetId = await bakerySubnet(clients.ec2);
+  const subnetId = await createBuildSubnet(clients.ec2);
   for (const version of ['v2', 'v3']) {
     const definition = await loadDefinition(join(workspace, 'images/consul', version));
     await provideImage(definition, {
@@ -142,8 +142,8 @@ test('the application keeps writing during an upgrade and a rollback, and no ack
 
 test('Consul’s web UI opens through the bastion', async () => {
   // The script prints a single string, because `console.log` would colour a number when the test runner forces colours.
-  const look = `fetch('http://' + process.env.CONSUL_HTTP_ADDR + '/ui/').then(async (page) => console.log(page.status + ' ' + await page.text()))`;
-  const end = await company.type(before, ['connect', '--ui', '--', process.execPath, '-e', look]);
+  const observation = `fetch('http://' + process.env.CONSUL_HTTP_ADDR + '/ui/').then(async (page) => console.log(page.status + ' ' + await page.text()))`;
+  const end = await company.type(before, ['connect', '--ui', '--', process.execPath, '-e', observation]);
   expect(outcome(end)).toBe('done');
   expect(end.data).toMatch(/^200 .*<title>Consul/s);
   const [, page = ''] = /^live\/consul: (http:\S+\/ui\/)$/m.exec(end.said) ?? [];

@@ -1,5 +1,5 @@
 import { loadDefinition } from '@moult/image-builder';
-import { bakerySubnet } from '@moult/laboratory';
+import { createBuildSubnet } from '@moult/laboratory';
 import { join } from 'node:path';
 import { provideImage, workspace } from '@moult/rehearsal';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -22,7 +22,7 @@ beforeAll(async () => {
   company = await Company.make(say);
   const { signal } = new AbortController();
   const { clients } = company.place;
-  const subnetId = await bakerySubnet(clients.ec2);
+  const subnetId = await createBuildSubnet(clients.ec2);
   for (const version of ['v2', 'v3']) {
     const definition = await loadDefinition(join(workspace, 'images/etcd', version));
     await provideImage(definition, {
@@ -75,8 +75,8 @@ test('the application keeps writing during an upgrade and a rollback, and no ack
 });
 
 test('the operator uses the service’s own variables over the bastion', async () => {
-  const look = 'process.exit(process.env.ETCDCTL_ENDPOINTS.split(",").length)';
-  const end = await company.type(before, ['connect', '--', process.execPath, '-e', look]);
+  const observation = 'process.exit(process.env.ETCDCTL_ENDPOINTS.split(",").length)';
+  const end = await company.type(before, ['connect', '--', process.execPath, '-e', observation]);
   expect(end.code, end.said).toBe(3);
 });
 

@@ -11,7 +11,7 @@ import {
   upload,
 } from '@moult/image-builder/internal/build-steps';
 import {
-  baseImage,
+  ensureBaseImage,
   bootstrap,
   createInstallScript,
   openEngine,
@@ -43,7 +43,7 @@ beforeAll(async () => {
   await chmod(folder, 0o755);
   debian = await publishDebian(join(folder, 'debian'));
   untrusted = await publishDebian(join(folder, 'untrusted'));
-  baseTag = (await baseImage(openEngine(), { ...debian11, cloudId: randomUUID() })).tag;
+  baseTag = (await ensureBaseImage(openEngine(), { ...debian11, cloudId: randomUUID() })).tag;
   return () => rm(folder, { recursive: true });
 }, 900_000);
 

@@ -2,8 +2,8 @@ import { cp, readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { DeleteVolumeCommand, TerminateInstancesCommand } from '@aws-sdk/client-ec2';
 import { describedService, loadDescription } from '@moult/described-service';
-import { bakerySubnet, imageStore, Laboratory, takeBlock } from '@moult/laboratory';
-import { noMembersSeen } from '@moult/operator/internal';
+import { createBuildSubnet, imageStore, Laboratory, takeBlock } from '@moult/laboratory';
+import { emptyObservation } from '@moult/operator/internal';
 import type { ServiceDefinition } from '@moult/service';
 import { expect } from 'vitest';
 import { terraformVariables } from '../own-cluster/small-cluster.js';
@@ -50,7 +50,7 @@ export class DescribedCluster implements AsyncDisposable {
     const lab = await Laboratory.open(service, 3, [], { imageStore });
     team.variables = { ...lab.env('dev'), ...terraformVariables(), MOULT_HOME: '' };
     const cidr = `10.${String(await takeBlock(64, 26))}.0.0/16`;
-    const { electionTimeoutMs = 2_000 } = service.rules(noMembersSeen, version).traits;
+    const { electionTimeoutMs = 2_000 } = service.rules(emptyObservation, version).traits;
     const bakeMs = String(2 * electionTimeoutMs);
     await team.write(
       'moult.config.ts',
@@ -67,7 +67,7 @@ export default defineCluster({
 });
 `,
     );
-    return new DescribedCluster(team, lab, await bakerySubnet(lab.clients.ec2), service);
+    return new DescribedCluster(team, lab, await createBuildSubnet(lab.clients.ec2), service);
   }
 
   /** Runs `moult build`, and returns its output. */

@@ -15,7 +15,7 @@ import { newClients } from '@moult/aws';
 import {
   type Clients,
   closeClients,
-  clusterInstances,
+  listClusterInstances,
   importKeyPair,
   listResources,
   newLoginKey,
@@ -44,7 +44,7 @@ const definition = {
   operatorCidr: '203.0.113.7/32',
   environments: { [environment]: {} },
 };
-const patience = { timeout: 900_000, interval: 1_000 };
+const polling = { timeout: 900_000, interval: 1_000 };
 
 /** Pins an empty image that has the tags of a tested one. */
 async function pinImage(cloud: LocalCloud, { ec2, ec2Reads }: Clients, folder: string): Promise<void> {
@@ -81,7 +81,7 @@ async function pinImage(cloud: LocalCloud, { ec2, ec2Reads }: Clients, folder: s
           };
           const { ImageId: imageId = '' } = await ec2.send(new CreateImageCommand(capture));
           await expect
-            .poll(async () => (await describeImage(ec2Reads, imageId))?.State, patience)
+            .poll(async () => (await describeImage(ec2Reads, imageId))?.State, polling)
             .toBe('available');
           return { imageId, base: { imageId: cloud.baseImageId, name: 'debian' } };
         },
@@ -159,11 +159,11 @@ test('EC2, IAM and SSM accept the stack, the secrets and the instances of 48 nod
   expect(await policy.ended, policy.said()).toBe(0);
   const apply = moult(folder, variables, 'apply', environment, '--yes');
   const running = async () =>
-    (await clusterInstances(clients.ec2Reads, { environment, cluster })).filter(
+    (await listClusterInstances(clients.ec2Reads, { environment, cluster })).filter(
       ({ state }) => state === 'running',
     );
   await expect
-    .poll(async () => apply.child.exitCode !== null || (await running()).length === 48, patience)
+    .poll(async () => apply.child.exitCode !== null || (await running()).length === 48, polling)
     .toBe(true);
   expect(await running(), apply.said()).toHaveLength(48);
   apply.child.kill('SIGKILL');

@@ -6,7 +6,7 @@ import {
   killsAround,
   Laboratory,
   settingsWith,
-  type TypedEnd,
+  type CommandEnd,
 } from '@moult/laboratory';
 import { clusterValues } from '@moult/operator/internal';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -41,7 +41,7 @@ afterAll(async () => {
   await team[Symbol.asyncDispose]();
 });
 
-async function apply(interference: Parameters<Laboratory['type']>[1] = {}): Promise<TypedEnd> {
+async function apply(interference: Parameters<Laboratory['type']>[1] = {}): Promise<CommandEnd> {
   return lab.type(
     ['packages/cli/dist/embedded-main.js', 'apply', 'dev', '--yes', '--settings', settingsWith()],
     {
@@ -85,7 +85,7 @@ test('an apply that is frozen before a call changes nothing once another has fin
     step: 'detach-volume',
     signal: 'SIGSTOP',
   } as const;
-  let first: Promise<TypedEnd> | undefined;
+  let first: Promise<CommandEnd> | undefined;
   const pid = await new Promise<number>((frozen, never) => {
     first = apply({
       endsAt,

@@ -22,7 +22,7 @@ const statusSchema = z.object({
 });
 
 /** The archive in `status --json`, and the verdict of the manual's monitoring check. */
-interface ArchiveSeen extends Readonly<Record<keyof z.infer<typeof statusSchema>['archive'], unknown>> {
+interface ObservedArchive extends Readonly<Record<keyof z.infer<typeof statusSchema>['archive'], unknown>> {
   readonly passesMonitoring: boolean;
 }
 
@@ -57,7 +57,7 @@ export class ArchivingCluster implements AsyncDisposable {
     return said;
   }
 
-  async readArchive(environment: string): Promise<ArchiveSeen> {
+  async readArchive(environment: string): Promise<ObservedArchive> {
     const said = await this.moult(`status ${environment} --json`);
     const [input = ''] = /^\{.*\}$/ms.exec(said) ?? [];
     const guide = await readFile(

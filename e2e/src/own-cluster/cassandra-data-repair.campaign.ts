@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { RebootInstancesCommand } from '@aws-sdk/client-ec2';
 import { removeResource } from '@moult/aws/internal';
-import { bakerySubnet, expectReason, imageStore, Laboratory } from '@moult/laboratory';
+import { createBuildSubnet, expectReason, imageStore, Laboratory } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { CassandraApplication } from './cassandra-application.js';
 import { loadService } from './load-service.js';
@@ -132,7 +132,7 @@ test('an upgrade that would revive deleted rows is refused', { timeout: stepMs }
   await shop.createTable('baskets', 'AND gc_grace_seconds = 60');
   await shop.createTable('sessions', 'AND gc_grace_seconds = 0');
   await team.edit(periodic, '');
-  await moult(`build --subnet ${await bakerySubnet(lab.clients.ec2)}`);
+  await moult(`build --subnet ${await createBuildSubnet(lab.clients.ec2)}`);
   const running = await lab.instances();
   const said = await moult('apply dev --yes', 4);
   expectReason({ said }, 'state-at-risk');
@@ -190,7 +190,7 @@ test(
   { timeout: stepMs },
   async () => {
     await team.edit('"version":"5.0.9"', `"version":"5.0.9"${periodic}`);
-    await moult(`build --subnet ${await bakerySubnet(lab.clients.ec2)}`);
+    await moult(`build --subnet ${await createBuildSubnet(lab.clients.ec2)}`);
     const readRepaired = () => runEverywhere(`stat -c %Y ${ledger}/repaired 2>/dev/null || :`);
     const before = await readRepaired();
     // Validating a third of 150 MB at 1 MiB/s takes most of a minute, so the data repair outlasts the planning.

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { DescribeVolumesCommand } from '@aws-sdk/client-ec2';
-import { bakerySubnet, expectReason, imageStore, Laboratory, takeBlock } from '@moult/laboratory';
+import { createBuildSubnet, expectReason, imageStore, Laboratory, takeBlock } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { loadService } from './load-service.js';
 import { terraformVariables } from './small-cluster.js';
@@ -45,7 +45,7 @@ beforeAll(async () => {
   lab = await Laboratory.open(service, 3, [], { imageStore });
   cleanUp.push(() => lab[Symbol.asyncDispose]());
   team.variables = { ...lab.env('dev'), ...terraformVariables(), MOULT_HOME: '' };
-  build = `build --subnet ${await bakerySubnet(lab.clients.ec2)}`;
+  build = `build --subnet ${await createBuildSubnet(lab.clients.ec2)}`;
   // Give the VPC a CIDR block that is free on this host. The host gets an address in it, so the test application can connect to the nodes
   // directly.
   const cidr = `10.${String(await takeBlock(64, 26))}.0.0/16`;

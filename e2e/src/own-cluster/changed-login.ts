@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { expectReason, type Laboratory } from '@moult/laboratory';
-import { MemberSession, memberRoute, secretOf } from '@moult/member-probe/internal';
+import { MemberSession, resolveMemberRoute, readSecret } from '@moult/member-probe/internal';
 import type { ClusterConnection, ServiceDefinition } from '@moult/service';
 import cassandra from 'cassandra-driver';
 import { MongoClient } from 'mongodb';
@@ -147,11 +147,11 @@ done`;
 }
 
 async function changeMongoPassword(reach: ClusterConnection, user: string): Promise<void> {
-  const auth = { username: 'admin', password: await secretOf(reach, 'password-admin') };
+  const auth = { username: 'admin', password: await readSecret(reach, 'password-admin') };
   for (const node of reach.nodes) {
     const session = new MemberSession<MongoClient>({
       protocol: 'mongodb',
-      route: () => memberRoute(reach, node, 27_017),
+      route: () => resolveMemberRoute(reach, node, 27_017),
       create: (path) =>
         Promise.resolve(
           new MongoClient(`mongodb://${encodeURIComponent(path)}`, { directConnection: true, auth }),
@@ -170,11 +170,11 @@ async function changeMongoPassword(reach: ClusterConnection, user: string): Prom
 
 /** Changes the password of `moult` too, because no run needs `admin`. */
 async function changeCassandraPasswords(reach: ClusterConnection, lab: Laboratory): Promise<void> {
-  const credentials = { username: 'admin', password: await secretOf(reach, 'password-admin') };
+  const credentials = { username: 'admin', password: await readSecret(reach, 'password-admin') };
   const { AllowListPolicy, RoundRobinPolicy } = cassandra.policies.loadBalancing;
   const session = new MemberSession<cassandra.Client>({
     protocol: 'cql',
-    route: () => memberRoute(reach, reach.nodes[0] ?? '', 9042),
+    route: () => resolveMemberRoute(reach, reach.nodes[0] ?? '', 9042),
     // Node.js opens a port that is a path as a Unix socket.
     create: (path) =>
       Promise.resolve(

@@ -2,9 +2,9 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CloudWatchClient, PutMetricAlarmCommand, SetAlarmStateCommand } from '@aws-sdk/client-cloudwatch';
 import { DescribeInstancesCommand } from '@aws-sdk/client-ec2';
-import { clusterInstances } from '@moult/aws/internal';
+import { listClusterInstances } from '@moult/aws/internal';
 import { etcd } from '@moult/etcd-probe/service';
-import { bakerySubnet, Laboratory } from '@moult/laboratory';
+import { createBuildSubnet, Laboratory } from '@moult/laboratory';
 import { clusterValues } from '@moult/operator/internal';
 import { expect, test } from 'vitest';
 import { terraformVariables } from './small-cluster.js';
@@ -45,10 +45,10 @@ test('an upgrade with a window, hooks, approval and an alarm pauses, rolls back,
   const setAlarm = (StateValue: 'ALARM' | 'OK') =>
     cloudWatch.send(new SetAlarmStateCommand({ AlarmName, StateValue, StateReason: 'set by the test' }));
   const images = async () =>
-    (await clusterInstances(lab.clients.ec2Reads, { environment: 'dev', cluster: 'orders' })).map(
+    (await listClusterInstances(lab.clients.ec2Reads, { environment: 'dev', cluster: 'orders' })).map(
       ({ image }) => image,
     );
-  const build = `build --subnet ${await bakerySubnet(lab.clients.ec2)}`;
+  const build = `build --subnet ${await createBuildSubnet(lab.clients.ec2)}`;
 
   // Configure a maintenance window that is closed and a CloudWatch alarm that does not exist. Neither may delay the cluster's creation.
   await team.write('moult.config.ts', definition('3.5.16', 6 * hour));

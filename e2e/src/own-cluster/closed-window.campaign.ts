@@ -6,7 +6,7 @@ import {
   expectReason,
   imageStore,
   Laboratory,
-  leaderOfPostgres,
+  findPostgresPrimary,
 } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { loadService } from './load-service.js';
@@ -84,11 +84,11 @@ async function switchOver(candidate: string) {
     const script = `${patronictl} list -f json | jq 'map(select(.Role == "Sync Standby" and .State == "streaming")) | length'`;
     await expect.poll(async () => Number(await lab.root(primary, script)), slowly).toBe(count);
   };
-  const old = await leaderOfPostgres(lab);
+  const old = await findPostgresPrimary(lab);
   if (old === candidate) return;
   await setSynchronous(old, 4);
   log(await lab.root(old, `${patronictl} switchover --force --candidate ${candidate}`));
-  await expect.poll(() => leaderOfPostgres(lab), slowly).toBe(candidate);
+  await expect.poll(() => findPostgresPrimary(lab), slowly).toBe(candidate);
   const standbys = "select count(*) from pg_stat_replication where state = 'streaming'";
   await expect.poll(() => askPostgres(lab, candidate, standbys), slowly).toBe('4');
   await setSynchronous(candidate, 2);
@@ -108,7 +108,7 @@ class Client {
     const sql = `create role shop login password 'shop';
       create table orders (id int primary key);
       grant insert on orders to shop;`;
-    await askPostgres(lab, await leaderOfPostgres(lab), sql);
+    await askPostgres(lab, await findPostgresPrimary(lab), sql);
     await this.#machine.root(`cat >/root/ca.pem <<'PEM'\n${await readParameter('authority')}\nPEM`);
   }
 

@@ -13,10 +13,10 @@ import {
   RevokeSecurityGroupEgressCommand,
 } from '@aws-sdk/client-ec2';
 import { ListObjectsV2Command } from '@aws-sdk/client-s3';
-import { clusterInstances, ClusterSecrets, listResources, tagKeys, tagOf } from '@moult/aws/internal';
-import { etcdMember } from '@moult/etcd-probe/internal';
+import { listClusterInstances, ClusterSecrets, listResources, tagKeys, tagOf } from '@moult/aws/internal';
+import { connectToEtcd } from '@moult/etcd-probe/internal';
 import { etcd } from '@moult/etcd-probe/service';
-import { bakerySubnet, imageStore, Laboratory, takeBlock } from '@moult/laboratory';
+import { createBuildSubnet, imageStore, Laboratory, takeBlock } from '@moult/laboratory';
 import { clusterValues, listClusterResources, resourceLines } from '@moult/operator/internal';
 import { requireCapability } from '@moult/service';
 import { execa } from 'execa';
@@ -142,7 +142,10 @@ async function inspectCopy(lab: Laboratory, environment: string): Promise<void> 
     --cacert client-ca --cert server-${name} --key server-${name} get --prefix orders/`;
   let node = '';
   const upgradedData = async (): Promise<string> => {
-    for (const { id, tags, node: name = '' } of await clusterInstances(ec2Reads, { environment, cluster })) {
+    for (const { id, tags, node: name = '' } of await listClusterInstances(ec2Reads, {
+      environment,
+      cluster,
+    })) {
       const data =
         tagOf(tags, tagKeys.release)?.includes('-3.5.30-') === true ? await onMachine(id, read(name)) : '';
       node = id;
@@ -161,7 +164,7 @@ async function inspectCopy(lab: Laboratory, environment: string): Promise<void> 
 
   using inProd = await listenAt(prod.cidr);
   using inCopy = await listenAt(copy.cidr);
-  const [original] = await clusterInstances(ec2Reads, { environment: 'live', cluster });
+  const [original] = await listClusterInstances(ec2Reads, { environment: 'live', cluster });
   expect(await inProd.answers(original?.id ?? '')).toBe('outside');
   // The isolated node must reach neither test server. 28 is curl's exit code for a timeout.
   expect(await Promise.all([inProd.answers(node), inCopy.answers(node)])).toEqual(['28', '28']);
@@ -182,7 +185,7 @@ async function createProduction(team: TeamFolder, lab: Laboratory): Promise<stri
   await team.removeProductionSize();
   const network = `network: { cidr: '10.${String(await takeBlock(64, 26))}.0.0/16' }`;
   await team.edit('nodes: 3', `volume: { sizeGiB: 2, type: 'gp2' }, ${network}`);
-  const build = `build --subnet ${await bakerySubnet(lab.clients.ec2)}`;
+  const build = `build --subnet ${await createBuildSubnet(lab.clients.ec2)}`;
   await team.moult(build);
   // Production is not created on this version, so the environment becomes production once its cluster exists.
   await team.edit('prod: { requireRehearsal: true }', 'live: {}');
@@ -258,7 +261,7 @@ test('a rehearsal upgrades an isolated copy of the backup while a client writes 
   await using afterwards = await lab.openForObservation('live', cluster);
   // Read all keys with one prefix query per member. The helper `missing` would open a connection for each of more than a thousand keys.
   for (const node of afterwards.reach.nodes) {
-    const member = await etcdMember(afterwards.reach, node);
+    const member = await connectToEtcd(afterwards.reach, node);
     const read = (prefix: string) => member.readPrefix(prefix, 'serializable', { deadlineMs: 10_000 });
     const entries = [...(await read('orders/')).entries, ...(await read('rehearsal/')).entries];
     expect(new Map(entries.map(({ key, value }) => [key, Buffer.from(value).toString()]))).toEqual(written);

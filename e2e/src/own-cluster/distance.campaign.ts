@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { builtInServices } from '@moult/cli/internal';
-import { bakerySubnet, imageStore, Laboratory, phrases, takeBlock } from '@moult/laboratory';
+import { createBuildSubnet, imageStore, Laboratory, phrases, takeBlock } from '@moult/laboratory';
 import { clusterValues } from '@moult/operator/internal';
 import { expect, test } from 'vitest';
 import { packagedVersions, terraformVariables } from './small-cluster.js';
@@ -98,7 +98,7 @@ test.each(services.filter((one) => one.provisioning !== undefined).map((one) => 
     };
     await signIn(team, lab);
     const redefine = await define(team, name);
-    const build = `build --subnet ${await bakerySubnet(lab.clients.ec2)}`;
+    const build = `build --subnet ${await createBuildSubnet(lab.clients.ec2)}`;
     await moult(build);
     await moult('apply dev --yes');
     await nearby((members) => members.write(bulk));

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Application, seenOfPostgres, writeToPostgres } from '@moult/laboratory';
+import { Application, observePostgres, writeToPostgres } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { ArchivingCluster, slowly } from './archiving-cluster.js';
 
@@ -79,7 +79,7 @@ test(
     await expect.poll(() => cluster.readArchive('scratch'), slowly).toMatchObject({ passesMonitoring: true });
 
     expect(late.acknowledged.length).toBeGreaterThan(100);
-    const seen = await seenOfPostgres(lab, [...early.acknowledged, ...late.acknowledged]);
+    const seen = await observePostgres(lab, [...early.acknowledged, ...late.acknowledged]);
     expect(seen.map(([, missing]) => missing)).toEqual([[], [], []]);
     expect(await cluster.findPrimary('dev')).toBe(primary);
     expect(await cluster.query(primary, 'select subenabled from pg_subscription')).toBe('t');

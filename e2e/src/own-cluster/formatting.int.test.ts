@@ -112,7 +112,7 @@ test(
 
 async function readLeaders(): Promise<readonly (string | null | undefined)[]> {
   await using opened = await lab.openForObservation();
-  const { members } = await opened.eyes.driver.look(opened.reach.nodes);
+  const { members } = await opened.observationPorts.driver.look(opened.reach.nodes);
   return members.map(({ answer }) => (answer.kind === 'answered' ? answer.leader : null));
 }
 

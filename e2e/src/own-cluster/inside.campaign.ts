@@ -11,7 +11,7 @@ import { builtMoult, TeamFolder } from './team-folder.js';
 
 // The tests share one cluster, and run in order.
 const timeout = 600_000;
-const patience = { timeout: 60_000 };
+const polling = { timeout: 60_000 };
 let team: TeamFolder;
 let lab: Laboratory;
 let operator: Readonly<Record<string, string>>;
@@ -63,13 +63,13 @@ test('a shell has a terminal, receives Ctrl-C, and leaves the local one as it wa
   const shell = start(
     `script -qec 'stty rows 31 cols 97; moult ssh dev etcd-1; echo code $?; stty -a' /dev/null`,
   );
-  await expect.poll(shell.read, patience).toContain('admin@');
+  await expect.poll(shell.read, polling).toContain('admin@');
   shell.stdin.write(`sh -c 'stty size; exec sleep 900'\r`);
-  await expect.poll(shell.read, patience).toContain('31 97');
+  await expect.poll(shell.read, polling).toContain('31 97');
   shell.stdin.write('\u0003');
-  await expect.poll(shell.read, patience).toMatch(/\^C[^]*admin@/);
+  await expect.poll(shell.read, polling).toMatch(/\^C[^]*admin@/);
   shell.stdin.write('exit 5\r');
-  await expect.poll(shell.read, patience).toMatch(/code 5[^]* icanon/);
+  await expect.poll(shell.read, polling).toMatch(/code 5[^]* icanon/);
 });
 
 test('both commands work through a bastion and a stand-in for an endpoint', { timeout }, async () => {
@@ -110,7 +110,7 @@ test(
 
 test('the log survives a replacement, and --follow moves to the new machine', { timeout }, async () => {
   const following = start('moult logs dev etcd-2 --follow');
-  await expect.poll(following.read, patience).toContain('starting etcd server');
+  await expect.poll(following.read, polling).toContain('starting etcd server');
   const before = findHosts(await team.moult('logs dev etcd-2'), 'starting');
   const since = new Date().toISOString();
   await team.killMoult('replace dev etcd-2 --yes', /attach-volume .*✓/);
@@ -120,7 +120,7 @@ test('the log survives a replacement, and --follow moves to the new machine', { 
   expect(findHosts(log, 'starting')).toEqual([...before, host]);
   expect(findHosts(log, 'closed').at(-1)).toBe(before.at(-1));
   expect(findHosts(await team.moult(`logs dev etcd-2 --since ${since}`), 'starting')).toEqual([host]);
-  await expect.poll(() => findHosts(following.read(), 'starting'), patience).toEqual([...before, host]);
+  await expect.poll(() => findHosts(following.read(), 'starting'), polling).toEqual([...before, host]);
   following.kill('SIGINT');
   expect((await following).exitCode).toBe(0);
 });
@@ -132,7 +132,7 @@ test(
     const before = findHosts(await team.moult('logs dev etcd-1'), 'starting');
     expect(before).not.toEqual([]);
     await removeResource(lab.clients.ec2, { kind: 'instance', id: await lab.instanceOf('etcd-1') });
-    await expect.poll(() => lab.instances(), patience).toHaveLength(2);
+    await expect.poll(() => lab.instances(), polling).toHaveLength(2);
     expect(await team.moult('logs dev', 1)).toMatch(/^etcd-3 20[^]*reason: ssh-failed/m);
     await team.moult('repair dev');
     expect(findHosts(await team.moult('logs dev etcd-1'), 'starting')).toEqual([

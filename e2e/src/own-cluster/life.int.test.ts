@@ -7,9 +7,9 @@ import {
   TerminateInstancesCommand,
   waitUntilInstanceTerminated,
 } from '@aws-sdk/client-ec2';
-import { clusterInstances, listResources } from '@moult/aws/internal';
+import { listClusterInstances, listResources } from '@moult/aws/internal';
 import { etcd } from '@moult/etcd-probe/service';
-import { bakerySubnet, Laboratory } from '@moult/laboratory';
+import { createBuildSubnet, Laboratory } from '@moult/laboratory';
 import { clusterValues } from '@moult/operator/internal';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { firstSteps, TeamFolder } from './team-folder.js';
@@ -32,7 +32,7 @@ afterAll(async () => {
 }, stepMs);
 
 const instances = (environment: string, cluster = 'orders') =>
-  clusterInstances(lab.clients.ec2Reads, { environment, cluster });
+  listClusterInstances(lab.clients.ec2Reads, { environment, cluster });
 const ids = async (environment: string, cluster?: string) =>
   (await instances(environment, cluster)).map(({ id }) => id).sort();
 const images = async (environment: string) => [
@@ -67,7 +67,7 @@ test(
     cleanUp.push(() => lab[Symbol.asyncDispose]());
     // Set MOULT_NODES, which a cluster from `moult.config.ts` must ignore, like the ENV and MOULT_DATA_VOLUME_GIB that `lab.env` sets.
     team.variables = { ...lab.env('dev'), MOULT_HOME: '', MOULT_NODES: '5' };
-    build = `build --subnet ${await bakerySubnet(lab.clients.ec2)}`;
+    build = `build --subnet ${await createBuildSubnet(lab.clients.ec2)}`;
     await team.moult('infra-setup create');
     expect(await team.moult('plan staging', 4)).toContain('next: npx moult build staging --cluster orders');
     await team.moult(build);

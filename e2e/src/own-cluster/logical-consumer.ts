@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { GetParameterCommand } from '@aws-sdk/client-ssm';
-import { askPostgres, ClientMachine, type Laboratory, leaderOfPostgres } from '@moult/laboratory';
+import { askPostgres, ClientMachine, type Laboratory, findPostgresPrimary } from '@moult/laboratory';
 import { expect } from 'vitest';
 
 /** Patroni's `loop_wait` on the images (ms). */
@@ -21,7 +21,7 @@ export class LogicalConsumer implements AsyncDisposable {
     const consumer = new LogicalConsumer(lab, await ClientMachine.launch(lab, 'consumer', 'clients'));
     await askPostgres(
       lab,
-      await leaderOfPostgres(lab),
+      await findPostgresPrimary(lab),
       "create role reader login replication password 'reader'",
     );
     await consumer.#machine.root(
@@ -37,14 +37,14 @@ export class LogicalConsumer implements AsyncDisposable {
     await this.#receive('--create-slot --plugin test_decoding');
     await sleep(2 * loopMs);
     const listing = "select slot_name from pg_replication_slots where slot_type = 'logical'";
-    expect(await askPostgres(this.#lab, await leaderOfPostgres(this.#lab), listing)).toBe('feed');
+    expect(await askPostgres(this.#lab, await findPostgresPrimary(this.#lab), listing)).toBe('feed');
   }
 
   /** Reads and confirms every change up to now, and stops. Returns all keys of `moult.keys` that it has ever read. */
   async catchUp(): Promise<ReadonlySet<string>> {
     const end = await askPostgres(
       this.#lab,
-      await leaderOfPostgres(this.#lab),
+      await findPostgresPrimary(this.#lab),
       'select pg_current_wal_lsn()',
     );
     await this.#receive(`--start --no-loop --endpos ${end} --file changes`);

@@ -4,7 +4,7 @@ import {
   expectReason,
   imageStore,
   Laboratory,
-  leaderOfPostgres,
+  findPostgresPrimary,
   writeToPostgres,
 } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -109,13 +109,13 @@ test(
   'the consumer misses no row through a switchover to a member that was just rebuilt',
   { timeout },
   async () => {
-    const primary = await leaderOfPostgres(lab);
+    const primary = await findPostgresPrimary(lab);
     const rebuilt = nodes.find((node) => node !== primary) ?? '';
     await expectNoGap('rebuild/', async () => {
       await moult(`replace dev ${rebuilt} --rebuild --yes`);
       await moult(`switchover dev ${rebuilt} --yes`);
     });
-    expect(await leaderOfPostgres(lab)).toBe(rebuilt);
+    expect(await findPostgresPrimary(lab)).toBe(rebuilt);
     expect(await lab.root(rebuilt, 'journalctl -u postgres-slots')).toContain('fetched pg_wal/');
   },
 );

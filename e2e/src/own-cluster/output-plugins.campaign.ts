@@ -1,4 +1,10 @@
-import { askPostgres, bakerySubnet, imageStore, Laboratory, leaderOfPostgres } from '@moult/laboratory';
+import {
+  askPostgres,
+  createBuildSubnet,
+  imageStore,
+  Laboratory,
+  findPostgresPrimary,
+} from '@moult/laboratory';
 import { expect, test } from 'vitest';
 import { loadService } from './load-service.js';
 import { defineSmallCluster } from './small-cluster.js';
@@ -15,7 +21,7 @@ test('consumers with their own output plugins survive the release that restricts
   const service = await loadService('postgres');
   await using team = await TeamFolder.withCheckout();
   await using lab = await Laboratory.open(service, 3, [], { imageStore });
-  const ask = async (statement: string) => askPostgres(lab, await leaderOfPostgres(lab), statement);
+  const ask = async (statement: string) => askPostgres(lab, await findPostgresPrimary(lab), statement);
   const consume = (slot: string) =>
     ask(`set role reader; select data from pg_logical_slot_get_changes('${slot}', null, null)`);
   await team.write('plugins.sh', installPlugins);
@@ -26,7 +32,7 @@ test('consumers with their own output plugins survive the release that restricts
   await ask('create role reader replication; create table events (id int); insert into events values (1)');
 
   await team.edit('"15.18"', '"15.20"');
-  await team.moult(`build --subnet ${await bakerySubnet(lab.clients.ec2)}`);
+  await team.moult(`build --subnet ${await createBuildSubnet(lab.clients.ec2)}`);
   await team.moult('apply dev --yes');
   expect(await ask('show server_version')).toContain('15.20');
   expect(await consume('first')).toContain('INSERT: id[integer]:1');

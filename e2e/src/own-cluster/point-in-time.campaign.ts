@@ -1,4 +1,4 @@
-import { bakerySubnet, imageStore, Laboratory } from '@moult/laboratory';
+import { createBuildSubnet, imageStore, Laboratory } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { loadService } from './load-service.js';
 import { defineSmallCluster } from './small-cluster.js';
@@ -148,7 +148,7 @@ test(
 
 test('a major upgrade starts a new history by itself', { timeout }, async () => {
   await team.edit('"15.18"', '"18.6","upgradeFrom":15');
-  await moult(`build --subnet ${await bakerySubnet(lab.clients.ec2)}`);
+  await moult(`build --subnet ${await createBuildSubnet(lab.clients.ec2)}`);
   await moult('apply dev --yes');
   await waitForHistories(4);
   expect(await moult(`restore dev --to ${early} --yes`, 4)).toContain('ran PostgreSQL 15 then');

@@ -1,5 +1,5 @@
 import { builtInServices } from '@moult/cli/internal';
-import { bakerySubnet, expectReason, imageStore, Laboratory } from '@moult/laboratory';
+import { createBuildSubnet, expectReason, imageStore, Laboratory } from '@moult/laboratory';
 import { clusterValues } from '@moult/operator/internal';
 import { requireCapability, type ServiceDefinition } from '@moult/service';
 import { expect, test } from 'vitest';
@@ -47,7 +47,7 @@ async function outgrowQuota(place: Place): Promise<string> {
 
   await team.edit(quota(16), quota(256));
   await team.edit('"dev":{', '"dev":{"checks":{"approval":"canary"},');
-  await team.moult(`build --subnet ${await bakerySubnet(lab.clients.ec2)}`);
+  await team.moult(`build --subnet ${await createBuildSubnet(lab.clients.ec2)}`);
   expectReason({ said: await team.moult('apply dev --yes', 3) }, 'approval-required');
   await expectWritable(place, 'the first node');
   expect(await team.moult('backup dev')).not.toContain('warning');

@@ -75,7 +75,7 @@ class Cluster {
     const { nodes } = opened.reach;
     const members = nodes.map(() => ({ answer: { healthy: true, voters: nodes } }));
     await expect
-      .poll(() => opened.eyes.driver.look(nodes), { timeout: 60_000, interval: 1_000 })
+      .poll(() => opened.observationPorts.driver.look(nodes), { timeout: 60_000, interval: 1_000 })
       .toMatchObject({ members, unsafe: [] });
     expect(await clusterValues(this.service, opened.reach).missing(this.#values)).toEqual([]);
   }

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { AuthorizeSecurityGroupIngressCommand, DescribeSecurityGroupsCommand } from '@aws-sdk/client-ec2';
-import { bakerySubnet, ClientMachine } from '@moult/laboratory';
+import { createBuildSubnet, ClientMachine } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ArchivingCluster, slowly } from './archiving-cluster.js';
 import { defineSmallCluster } from './small-cluster.js';
@@ -63,7 +63,7 @@ beforeAll(async () => {
   await team.write('cron.sh', 'apt-get -q install -y --no-install-recommends postgresql-17-cron\n');
   const settings = JSON.stringify({ shared_preload_libraries: 'pg_cron', 'cron.database_name': 'shop' });
   await team.edit('"service":{', `"image":{"scripts":["cron.sh"]},"service":{"settings":${settings},`);
-  await cluster.moult(`build --subnet ${await bakerySubnet(lab.clients.ec2)}`);
+  await cluster.moult(`build --subnet ${await createBuildSubnet(lab.clients.ec2)}`);
   await cluster.moult('apply dev --yes');
   // The copy shares the source's subnets, so that it can reach the publisher.
   const subnets = (await lab.describe()).nodes.map(({ subnetId }) => subnetId);

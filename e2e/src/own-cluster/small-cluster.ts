@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { bakerySubnet, type Laboratory, takeBlock } from '@moult/laboratory';
+import { createBuildSubnet, type Laboratory, takeBlock } from '@moult/laboratory';
 import { expect } from 'vitest';
 import type { TeamFolder } from './team-folder.js';
 
@@ -64,7 +64,7 @@ export async function defineSmallCluster(
   };
   const source = `import { defineCluster } from '@moult/moult';\nexport default defineCluster(${JSON.stringify(definition)});\n`;
   await team.write('moult.config.ts', source);
-  await team.moult(`build --subnet ${await bakerySubnet(lab.clients.ec2)}`);
+  await team.moult(`build --subnet ${await createBuildSubnet(lab.clients.ec2)}`);
 }
 
 /**

@@ -74,7 +74,7 @@ async function findFollower({ lab }: Place) {
   await using opened = await lab.openForObservation();
   let follower: string | undefined;
   const observe = async () => {
-    const { members } = await opened.eyes.driver.look(opened.reach.nodes);
+    const { members } = await opened.observationPorts.driver.look(opened.reach.nodes);
     follower = members.find(
       ({ node, answer }) => answer.kind === 'answered' && (answer.leader ?? node) !== node,
     )?.node;

@@ -1,5 +1,5 @@
 import { createRequire } from 'node:module';
-import { askPostgres, type Laboratory, leaderOfPostgres } from '@moult/laboratory';
+import { askPostgres, type Laboratory, findPostgresPrimary } from '@moult/laboratory';
 import type { ProblemKind } from '@moult/rolling-upgrade/internal';
 import type { TeamFolder } from './team-folder.js';
 
@@ -128,7 +128,7 @@ async function lockPrimary({ team, leader }: Scene): Promise<string> {
 /** Writes more WAL than a stopped standby's slot may keep, which is a quarter of the volume. */
 async function removeNeededWal({ lab, follower }: Scene): Promise<string> {
   await lab.root(follower, 'systemctl stop postgres');
-  const primary = await leaderOfPostgres(lab);
+  const primary = await findPostgresPrimary(lab);
   for (let segment = 0; segment < 40; segment += 1)
     await askPostgres(lab, primary, "select pg_logical_emit_message(false, 'test', ''), pg_switch_wal()");
   await askPostgres(lab, primary, 'checkpoint');

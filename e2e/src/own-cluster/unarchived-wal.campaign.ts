@@ -1,4 +1,4 @@
-import { Application, expectReason, seenOfPostgres, writeToPostgres } from '@moult/laboratory';
+import { Application, expectReason, observePostgres, writeToPostgres } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { ArchivingCluster, slowly } from './archiving-cluster.js';
 
@@ -42,7 +42,7 @@ async function restoreTo({ time, keys }: Moment) {
   const leader = await findNode(await cluster.findPrimary('dev'));
   const said = await cluster.moult(`restore dev --to ${time} --yes`);
   expect(/(\S+) has recovered the data/.exec(said)?.[1]).toMatch(new RegExp(`^(?!${leader})postgres-`));
-  expect((await seenOfPostgres(cluster.lab, keys)).map(([, missing]) => missing)).toEqual([[], [], []]);
+  expect((await observePostgres(cluster.lab, keys)).map(([, missing]) => missing)).toEqual([[], [], []]);
   return cluster.query(await cluster.findPrimary('dev'), "select string_agg(name, ', ') from marks");
 }
 

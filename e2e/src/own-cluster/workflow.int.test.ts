@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { DescribeSecurityGroupRulesCommand, ModifySecurityGroupRulesCommand } from '@aws-sdk/client-ec2';
-import { clusterInstances, type PolicyDocument } from '@moult/aws/internal';
+import { listClusterInstances, type PolicyDocument } from '@moult/aws/internal';
 import { etcd } from '@moult/etcd-probe/service';
-import { bakerySubnet, Laboratory, takeBlock } from '@moult/laboratory';
+import { createBuildSubnet, Laboratory, takeBlock } from '@moult/laboratory';
 import { clusterValues } from '@moult/operator/internal';
 import { expect, test } from 'vitest';
 import { GitHubRunner, type JobResult } from './github-runner.js';
@@ -94,8 +94,9 @@ test('the generated workflow plans, rehearses, backs up and upgrades, each job f
     sessionSeconds: 900,
   });
   const network = `10.${String(await takeBlock(64, 26))}.0.0`;
-  const build = `build --subnet ${await bakerySubnet(lab.clients.ec2)}`;
-  const instances = () => clusterInstances(lab.clients.ec2Reads, { environment: 'live', cluster: 'orders' });
+  const build = `build --subnet ${await createBuildSubnet(lab.clients.ec2)}`;
+  const instances = () =>
+    listClusterInstances(lab.clients.ec2Reads, { environment: 'live', cluster: 'orders' });
   const backups = async () => (await lab.objectNames()).filter((name) => /\/backups\/.*manifest/.test(name));
   team.variables = { ...lab.env('live'), ...terraformVariables(), MOULT_HOME: '' };
   await team.write('moult.config.ts', definition('3.5.16', network));

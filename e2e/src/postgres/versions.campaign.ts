@@ -5,10 +5,10 @@ import type { AddressInfo } from 'node:net';
 import { dirname, join } from 'node:path';
 import {
   askPostgres,
-  bakerySubnet,
+  createBuildSubnet,
   imageStore,
   Laboratory,
-  leaderOfPostgres,
+  findPostgresPrimary,
   takeBlock,
 } from '@moult/laboratory';
 import { postgres } from '@moult/postgres-probe/service';
@@ -83,14 +83,14 @@ test("Debian's pgvector runs on 17.12, and a major upgrade that cannot succeed i
   await using lab = await Laboratory.open(postgres, 3, [], { imageStore });
   team.variables = { ...lab.env('dev'), ...buildVariables(), MOULT_HOME: '' };
   const dev = { network: { cidr: `10.${String(await takeBlock(64, 26))}.0.0/16` } };
-  const build = `build --subnet ${await bakerySubnet(lab.clients.ec2)}`;
+  const build = `build --subnet ${await createBuildSubnet(lab.clients.ec2)}`;
   await writeDefinition(team, { version: '17.12' }, dev);
   await team.moult(build);
   expect(await readFile(join(team.path, 'moult.lock.json'), 'utf8')).toContain('pgvector=debian:0.8.0');
   await team.moult('apply dev --yes');
   const runFile = async (node: string, name: string) =>
     askPostgres(lab, node, await readFile(join(import.meta.dirname, name), 'utf8'));
-  await runFile(await leaderOfPostgres(lab), 'vectors.sql');
+  await runFile(await findPostgresPrimary(lab), 'vectors.sql');
   const { nodes } = await lab.describe();
   // Standbys apply a commit shortly after they acknowledge it.
   await expect
@@ -109,7 +109,7 @@ test('a cluster has two major upgrades, which need service.upgradeFrom', async (
   await using lab = await Laboratory.open(postgres, 3, [], { imageStore });
   team.variables = { ...lab.env('dev'), ...buildVariables(), MOULT_HOME: '' };
   const dev = { network: { cidr: `10.${String(await takeBlock(64, 26))}.0.0/16` } };
-  const subnet = await bakerySubnet(lab.clients.ec2);
+  const subnet = await createBuildSubnet(lab.clients.ec2);
   const build = async (service: object): Promise<void> => {
     await writeDefinition(team, service, dev);
     await team.moult(`build --subnet ${subnet}`);
@@ -117,7 +117,7 @@ test('a cluster has two major upgrades, which need service.upgradeFrom', async (
   // Only the publisher has pgvector for 15.
   await build({ version: '15.18', extensions: undefined });
   await team.moult('apply dev --yes');
-  await askPostgres(lab, await leaderOfPostgres(lab), "create table words as select 'kept' as word");
+  await askPostgres(lab, await findPostgresPrimary(lab), "create table words as select 'kept' as word");
 
   await build({ version: '17.10' });
   const changes = lab.changes();

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { removeResource } from '@moult/aws/internal';
 import { etcd } from '@moult/etcd-probe/service';
-import { bakerySubnet, expectHalt, Laboratory, takeBlock } from '@moult/laboratory';
+import { createBuildSubnet, expectHalt, Laboratory, takeBlock } from '@moult/laboratory';
 import { clusterValues } from '@moult/operator/internal';
 import { checkOut, definingCommits, recordCloud, recordFixture, root, scrub } from '@moult/tools';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -72,7 +72,7 @@ describe.each(definingCommits)('a cluster that was defined with %s', (commit) =>
       'moult.config.ts',
       `import { defineCluster } from '@moult/moult';\nexport default defineCluster(${JSON.stringify(definition)});\n`,
     );
-    build = `build --subnet ${await bakerySubnet(lab.clients.ec2)}`;
+    build = `build --subnet ${await createBuildSubnet(lab.clients.ec2)}`;
     await released.moult(build);
   }, stepMs);
 

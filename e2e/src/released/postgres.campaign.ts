@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import {
   Application,
   askPostgres,
-  bakerySubnet,
+  createBuildSubnet,
   Laboratory,
-  leaderOfPostgres,
-  seenOfPostgres,
+  findPostgresPrimary,
+  observePostgres,
   takeBlock,
   writeToPostgres,
 } from '@moult/laboratory';
@@ -62,7 +62,7 @@ beforeAll(async () => {
     'moult.config.ts',
     `import { defineCluster } from '@moult/moult';\nexport default defineCluster(${JSON.stringify(definition)});\n`,
   );
-  build = `build --subnet ${await bakerySubnet(lab.clients.ec2)}`;
+  build = `build --subnet ${await createBuildSubnet(lab.clients.ec2)}`;
   await released.moult(build);
   await released.moult('apply dev --yes');
   lab.cloud.setStrict(true);
@@ -80,7 +80,7 @@ async function moult(line: string, code = 0) {
   return said;
 }
 
-const onPrimary = async (sql: string) => askPostgres(lab, await leaderOfPostgres(lab), sql);
+const onPrimary = async (sql: string) => askPostgres(lab, await findPostgresPrimary(lab), sql);
 
 test(
   'its plan changes only the role, build keeps its image, and status advises a new one',
@@ -125,9 +125,9 @@ test('it keeps a logical slot through a switchover', { timeout }, async () => {
     '"logicalSlots":{"feed":{"database":"postgres","plugin":"test_decoding"}},"volume":',
   );
   await moult('apply dev --yes');
-  const primary = await leaderOfPostgres(lab);
+  const primary = await findPostgresPrimary(lab);
   await moult('switchover dev --yes');
-  expect(await leaderOfPostgres(lab)).not.toBe(primary);
+  expect(await findPostgresPrimary(lab)).not.toBe(primary);
   await expect.poll(() => application.acknowledged.length, slowly).toBeGreaterThan(first + 10);
   const committed = application.acknowledged.slice(first);
   const read = await consumer.catchUp();
@@ -148,7 +148,7 @@ test(
     await application.stop();
     expect(committed.filter((key) => !read.has(key))).toEqual([]);
     const readMissing = async () =>
-      (await seenOfPostgres(lab, application.acknowledged)).flatMap(([, keys]) => keys);
+      (await observePostgres(lab, application.acknowledged)).flatMap(([, keys]) => keys);
     await expect.poll(readMissing, slowly).toEqual([]);
   },
 );

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { etcd } from '@moult/etcd-probe/service';
-import { bakerySubnet, expectHalt, expectReason, Laboratory, phrases } from '@moult/laboratory';
+import { createBuildSubnet, expectHalt, expectReason, Laboratory, phrases } from '@moult/laboratory';
 import { clusterValues } from '@moult/operator/internal';
 import { checkOut, root } from '@moult/tools';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -72,7 +72,7 @@ async function finishAsAdvised(kind: string, size = 3): Promise<void> {
   const { nodes } = opened.reach;
   expect([nodes.length, (await lab.instances()).length]).toEqual([size, size]);
   const members = nodes.map(() => ({ answer: { healthy: true, voters: nodes, version: newVersion } }));
-  expect(await opened.eyes.driver.look(nodes)).toMatchObject({ members, unsafe: [] });
+  expect(await opened.observationPorts.driver.look(nodes)).toMatchObject({ members, unsafe: [] });
   expect(await clusterValues(etcd, opened.reach).missing(kept)).toEqual([]);
   await applyRoleDenial(team, lab);
 }
@@ -127,7 +127,7 @@ describe(
   () => {
     test('an upgrade that was killed while a node was down', async () => {
       await team.edit(oldVersion, newVersion);
-      await released.moult(`build --subnet ${await bakerySubnet(lab.clients.ec2)}`);
+      await released.moult(`build --subnet ${await createBuildSubnet(lab.clients.ec2)}`);
       await released.killMoult('apply dev --yes', /attach-volume .*✓/);
       await finishAsAdvised('upgrade');
     });

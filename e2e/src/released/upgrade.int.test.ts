@@ -3,7 +3,7 @@ import { DescribeInstancesCommand } from '@aws-sdk/client-ec2';
 import { S3Journal } from '@moult/aws';
 import { S3CurrentRun } from '@moult/aws/internal';
 import { consulService } from '@moult/cli';
-import { bakerySubnet, Laboratory, scripts, takeBlock } from '@moult/laboratory';
+import { createBuildSubnet, Laboratory, scripts, takeBlock } from '@moult/laboratory';
 import { clusterValues } from '@moult/operator/internal';
 import { nothingYet, type Progress, replay } from '@moult/rolling-upgrade/internal';
 import { checkOut, type Checkout, recordCloud, recordFixture, releasedCommits, root } from '@moult/tools';
@@ -51,7 +51,7 @@ describe.each(releasedCommits)('%s', (commit) => {
   }
 
   async function buildImage(): Promise<string> {
-    const subnet = await bakerySubnet(lab.clients.ec2);
+    const subnet = await createBuildSubnet(lab.clients.ec2);
     const built = await runReleased([
       'packages/image-builder',
       'build',

@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { clusterInstances } from '@moult/aws/internal';
+import { listClusterInstances } from '@moult/aws/internal';
 import { etcd } from '@moult/etcd-probe/service';
-import { bakerySubnet, Laboratory } from '@moult/laboratory';
+import { createBuildSubnet, Laboratory } from '@moult/laboratory';
 import { clusterValues } from '@moult/operator/internal';
 import { expect, test } from 'vitest';
 import { terraformVariables } from '../own-cluster/small-cluster.js';
@@ -16,7 +16,10 @@ const withSource = async (version: string): Promise<string> =>
 
 /** Queries each running server for its version. */
 async function readVersions(lab: Laboratory): Promise<readonly (string | undefined)[]> {
-  const instances = await clusterInstances(lab.clients.ec2Reads, { environment: 'prod', cluster: 'etcd' });
+  const instances = await listClusterInstances(lab.clients.ec2Reads, {
+    environment: 'prod',
+    cluster: 'etcd',
+  });
   const query = 'curl -s 127.0.0.1:2381/metrics | grep ^etcd_server_version';
   return Promise.all(instances.map(async ({ id }) => /"(.+)"/.exec(await lab.rootOn(id, query))?.[1]));
 }
@@ -32,7 +35,7 @@ test('the file of init etcd, with only service.source added, is built, applied, 
     imageStore: join(team.path, '.moult/images'),
   });
   team.variables = { ...lab.env('prod'), ...terraformVariables(), MOULT_HOME: '' };
-  const build = `build --subnet ${await bakerySubnet(lab.clients.ec2)}`;
+  const build = `build --subnet ${await createBuildSubnet(lab.clients.ec2)}`;
   await team.moult(build);
   expect(await team.moult('apply prod --yes')).not.toMatch(
     /burstable|in production|release series|guest scripts/,

@@ -1,4 +1,4 @@
-import { bakerySubnet, imageStore, Laboratory } from '@moult/laboratory';
+import { createBuildSubnet, imageStore, Laboratory } from '@moult/laboratory';
 import { clusterValues } from '@moult/operator/internal';
 import { expect, test } from 'vitest';
 import { loadService } from '../own-cluster/load-service.js';
@@ -35,7 +35,7 @@ test.each([
         ? ''
         : `,"source":${JSON.stringify(await buildGoArchive(name, after))}`;
     await team.edit(`"${before}"`, `"${after}"${source}`);
-    await team.moult(`build --subnet ${await bakerySubnet(lab.clients.ec2)}`);
+    await team.moult(`build --subnet ${await createBuildSubnet(lab.clients.ec2)}`);
     process.stdout.write(await team.moult('restore dev --yes'));
 
     await using opened = await lab.openForObservation('dev');

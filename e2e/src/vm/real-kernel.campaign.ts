@@ -12,7 +12,7 @@ import {
 } from '@aws-sdk/client-ec2';
 import {
   dataPath,
-  fileSystemSize,
+  measureFileSystemSize,
   growFileSystem,
   markEmpty,
   readFormatStage,
@@ -26,7 +26,7 @@ import { execa } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { type Disk, type Guest, provideDisk } from './test-support/disk.js';
 import { QemuHost, resizableDevice } from './test-support/host.js';
-import { completeStep, extendDeadlines, identity, Member, patience } from './test-support/member.js';
+import { completeStep, extendDeadlines, identity, Member, polling } from './test-support/member.js';
 import { prepareNamespace } from './test-support/network.js';
 
 // A disk is built with the host's network. This file then runs again in new network and PID namespaces, where the local cloud and its
@@ -79,7 +79,7 @@ if (diskJson === undefined) {
   const stopInstance = async (id: string, Force: boolean) => {
     await testbed.ec2.send(new StopInstancesCommand({ InstanceIds: [id], Force }));
     await expect
-      .poll(() => testbed.ec2.send(new DescribeInstancesCommand({ InstanceIds: [id] })), patience)
+      .poll(() => testbed.ec2.send(new DescribeInstancesCommand({ InstanceIds: [id] })), polling)
       .toMatchObject({ Reservations: [{ Instances: [{ State: { Name: 'stopped' } }] }] });
   };
   const isOnDisk = async (id: string, text: string) => {
@@ -95,7 +95,7 @@ if (diskJson === undefined) {
   /** Waits until the member serves, and checks that it has every acknowledged write and accepts another. */
   const expectServing = async () => {
     const probe = 'timeout 60 sh -c "until grep -q \':094B 0*:0000 0A\' /proc/net/tcp; do sleep 1; done"';
-    await expect.poll(() => member.run(probe), patience).toBe('');
+    await expect.poll(() => member.run(probe), polling).toBe('');
     expect(await member.etcdctl('get --prefix key- --sort-by CREATE --print-value-only')).toBe(
       written.join('\n'),
     );
@@ -120,7 +120,7 @@ if (diskJson === undefined) {
       testbed,
       baseImageId,
       { Name: 'builder' },
-      { bootMs: patience.timeout },
+      { bootMs: polling.timeout },
     );
     const run = (script: string) => runAsRoot(extendDeadlines(builder.session), script);
     const marker = randomUUID();
@@ -138,7 +138,7 @@ if (diskJson === undefined) {
       new CreateImageCommand({ InstanceId: builder.instanceId, Name: 'sealed' }),
     );
     await expect
-      .poll(() => testbed.ec2.send(new DescribeImagesCommand({ ImageIds: [id] })), patience)
+      .poll(() => testbed.ec2.send(new DescribeImagesCommand({ ImageIds: [id] })), polling)
       .toMatchObject({ Images: [{ State: 'available' }] });
     image = { id, identifiers };
     expect(await findSecrets(id)).toEqual([false, false]);
@@ -162,7 +162,7 @@ if (diskJson === undefined) {
       const identifiers = await member.run(printIdentifiers);
       expect(image.identifiers.filter((old) => identifiers.includes(old))).toEqual([]);
       await expect
-        .poll(async () => (await member.readStatus()).imageTest, { ...patience, interval: 10_000 })
+        .poll(async () => (await member.readStatus()).imageTest, { ...polling, interval: 10_000 })
         .not.toBe('running');
       const log = await member.run('journalctl -u moult-boot-test -o cat');
       expect(await member.readStatus(), log).toMatchObject({
@@ -189,7 +189,7 @@ if (diskJson === undefined) {
       await member.start('form');
       await expectServing();
       await withdrawInitialise({ ec2: testbed.ec2, now: Date.now }, [member.instance], {
-        notAfter: Date.now() + patience.timeout,
+        notAfter: Date.now() + polling.timeout,
       });
       expect(await member.readStatus()).toMatchObject({ service: 'running', volume: identity });
     });
@@ -225,7 +225,7 @@ if (diskJson === undefined) {
         `${printBootId}; systemd-run -q --on-active=1 --timer-property=AccuracySec=1 systemctl reboot`,
       );
       await expect
-        .poll(() => member.reconnect().then(() => member.run(printBootId)), patience)
+        .poll(() => member.reconnect().then(() => member.run(printBootId)), polling)
         .not.toBe(before);
       await expectServing();
       expect(await readMountLog()).toMatch(/: clean/);
@@ -251,12 +251,12 @@ if (diskJson === undefined) {
       await expectServing();
       const printInvocation = 'systemctl show -p InvocationID etcd';
       const before = await member.run(`! fallocate -l 1G ${dataPath}/filler; ${printInvocation}`);
-      expect((await fileSystemSize(member.session))?.freeBytes).toBeLessThan(2 ** 20);
+      expect((await measureFileSystemSize(member.session))?.freeBytes).toBeLessThan(2 ** 20);
 
       const bytes = 4 * 2 ** 30;
       await testbed.ec2.send(new ModifyVolumeCommand({ VolumeId: member.volume, Size: 4 }));
       await completeStep('grow', () => growFileSystem(member.session, { bytes, mode: 'online' }));
-      expect(await fileSystemSize(member.session)).toMatchObject({ fileSystemBytes: bytes });
+      expect(await measureFileSystemSize(member.session)).toMatchObject({ fileSystemBytes: bytes });
       await expectServing();
       expect(await member.run(printInvocation)).toBe(before);
     });

@@ -104,34 +104,34 @@ const withPrimary = {
   elsewhere: 'via 10.9.1.1 src 10.9.1.5',
 };
 
-const patience = { timeout: 15_000, interval: 200 };
+const polling = { timeout: 15_000, interval: 200 };
 const noted = (): boolean => existsSync(join(folder, 'service-address'));
 
 test('traffic to every CIDR block of the VPC goes through the router with the service address', async () => {
-  await expect.poll(noted, patience).toBe(true);
+  await expect.poll(noted, polling).toBe(true);
   expect(ways()).toEqual(withService);
 });
 
 test('when EC2 unassigns the service address, the primary address becomes the source for the whole VPC', async () => {
-  await expect.poll(noted, patience).toBe(true);
+  await expect.poll(noted, polling).toBe(true);
   say(`${facts}/local-ipv4s`, '10.9.1.5');
-  await expect.poll(noted, patience).toBe(false);
+  await expect.poll(noted, polling).toBe(false);
   expect(ways()).toEqual(withPrimary);
-  await expect.poll(() => ip('address', 'show', 'eth0'), patience).not.toContain('10.9.1.77');
+  await expect.poll(() => ip('address', 'show', 'eth0'), polling).not.toContain('10.9.1.77');
   expect(ways()).toEqual(withPrimary);
 });
 
 // Safety rule: peers do not recognize a member that sends from another address than its service address.
 test('a service address removed from the interface is restored with its routes', async () => {
-  await expect.poll(noted, patience).toBe(true);
+  await expect.poll(noted, polling).toBe(true);
   ip('address', 'del', '10.9.1.77/32', 'dev', 'eth0');
   expect(ip('route', 'show', 'exact', '10.9.0.0/16')).toBe('');
-  await expect.poll(ways, patience).toEqual(withService);
+  await expect.poll(ways, polling).toEqual(withService);
 });
 
 test('overwritten routes are restored', async () => {
-  await expect.poll(noted, patience).toBe(true);
+  await expect.poll(noted, polling).toBe(true);
   ip('route', 'replace', '10.9.1.0/24', 'dev', 'eth0', 'scope', 'link', 'src', '10.9.1.5');
   ip('route', 'del', '10.9.0.0/16');
-  await expect.poll(ways, patience).toEqual(withService);
+  await expect.poll(ways, polling).toEqual(withService);
 });

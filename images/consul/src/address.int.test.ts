@@ -31,14 +31,14 @@ beforeAll(async () => {
 afterAll(() => testbed[Symbol.asyncDispose]());
 
 /** The addresses of an instance and its route to the VPC, as its kernel reports them. */
-interface Seen {
+interface ObservedAddresses {
   readonly addresses: readonly string[];
   readonly source: string;
   readonly defaultRoute: string;
   readonly noted: string;
 }
 
-async function look(node: TestNode): Promise<Seen> {
+async function observeAddresses(node: TestNode): Promise<ObservedAddresses> {
   const lines = await node.root(`
 ip -4 -o address show scope global | sed 's/.* inet \\([0-9.]*\\).*/\\1/' | sort | tr '\\n' ' '; echo
 ip -4 route get ${testbed.prefix}.1.250 | sed -n 's/.* src \\([0-9.]*\\).*/\\1/p'
@@ -48,11 +48,15 @@ cat /run/moult/service-address 2>/dev/null || echo none`);
   return { addresses: addresses.trim().split(' '), source, defaultRoute, noted };
 }
 
-const until = (node: TestNode, what: string, so: (seen: Seen) => boolean): Promise<Seen> =>
-  eventually(what, () => look(node), so);
+const until = (
+  node: TestNode,
+  what: string,
+  so: (seen: ObservedAddresses) => boolean,
+): Promise<ObservedAddresses> => eventually(what, () => observeAddresses(node), so);
 
-const has = (seen: Seen): boolean => seen.addresses.includes(address) && seen.noted === address;
-const hasNot = (seen: Seen): boolean => !seen.addresses.includes(address) && seen.noted === 'none';
+const has = (seen: ObservedAddresses): boolean => seen.addresses.includes(address) && seen.noted === address;
+const hasNot = (seen: ObservedAddresses): boolean =>
+  !seen.addresses.includes(address) && seen.noted === 'none';
 
 /** Identifies the instance at the service address by its SSH host key. A successful connection alone would not identify it. */
 async function answering(): Promise<string> {
@@ -73,7 +77,7 @@ const answers = (node: TestNode): Promise<string> =>
   eventually('an answer at the address', answering, (who) => who === node.instanceId);
 
 /** The source addresses of one instance's connections to another, read from the receiver's log. */
-async function seenFrom(node: TestNode, by: TestNode): Promise<string> {
+async function readSourceAddresses(node: TestNode, by: TestNode): Promise<string> {
   const since = await by.root('date +%s');
   await node.root(`ssh-keyscan -T 5 ${by.session.target.host} 2>/dev/null | grep -q ssh-`);
   const log = `journalctl -u ssh --since=@${since} -o cat --no-pager`;
@@ -88,17 +92,17 @@ async function seenFrom(node: TestNode, by: TestNode): Promise<string> {
 test('without a service address an instance sends from its primary address', async () => {
   for (const node of [one, other]) {
     const { host } = node.session.target;
-    expect(await look(node)).toMatchObject({ addresses: [host], source: host, noted: 'none' });
+    expect(await observeAddresses(node)).toMatchObject({ addresses: [host], source: host, noted: 'none' });
   }
 });
 
 test('an assigned address is on the interface, is the source of traffic into the VPC, and is answered', async () => {
-  const before = await look(one);
+  const before = await observeAddresses(one);
   await assignAddress(testbed, address, one.instanceId);
   const seen = await until(one, 'the address', has);
   expect(seen).toMatchObject({ source: address, defaultRoute: before.defaultRoute });
   await answers(one);
-  expect(await seenFrom(one, other)).toBe(address);
+  expect(await readSourceAddresses(one, other)).toBe(address);
 });
 
 test('a reassigned address is removed from the first instance, and the second one answers', async () => {
@@ -108,8 +112,8 @@ test('a reassigned address is removed from the first instance, and the second on
   const seen = await until(other, 'the address', has);
   expect(seen.source).toBe(address);
   await answers(other);
-  expect(await seenFrom(other, one)).toBe(address);
-  expect(await seenFrom(one, other)).toBe(one.session.target.host);
+  expect(await readSourceAddresses(other, one)).toBe(address);
+  expect(await readSourceAddresses(one, other)).toBe(one.session.target.host);
 });
 
 test('an address removed from the interface is restored and is the source that a peer sees', async () => {
@@ -117,7 +121,7 @@ test('an address removed from the interface is restored and is the source that a
   await other.root(`ip address del ${address}/32 dev "${device}"`);
   const seen = await until(other, 'the address and its route', (now) => has(now) && now.source === address);
   expect(seen.addresses).toContain(other.session.target.host);
-  expect(await seenFrom(other, one)).toBe(address);
+  expect(await readSourceAddresses(other, one)).toBe(address);
 });
 
 test('an unassigned address is on no instance, and networking still works', async () => {
@@ -128,7 +132,7 @@ test('an unassigned address is on no instance, and networking still works', asyn
   const left = await until(other, 'the address to go', hasNot);
   expect(left).toMatchObject({ source: other.session.target.host, addresses: [other.session.target.host] });
   expect(await answering()).toBe('nobody');
-  expect(await seenFrom(other, one)).toBe(other.session.target.host);
+  expect(await readSourceAddresses(other, one)).toBe(other.session.target.host);
 });
 
 test('an address unassigned while moult-address is stopped is cleaned up when it starts', async () => {
@@ -142,7 +146,7 @@ test('an address unassigned while moult-address is stopped is cleaned up when it
     new UnassignPrivateIpAddressesCommand({ NetworkInterfaceId, PrivateIpAddresses: [address] }),
   );
   await testbed.cloud.idle();
-  expect((await look(one)).noted).toBe(address);
+  expect((await observeAddresses(one)).noted).toBe(address);
   await one.root('systemctl start moult-address.service');
   const left = await until(one, 'the address to go', hasNot);
   expect(left).toMatchObject({ source: one.session.target.host, addresses: [one.session.target.host] });

@@ -146,12 +146,12 @@ test.each([
 });
 
 test('the configuration uses the option names of the Consul version', () => {
-  const door = { cert_file: join(folder, 'run/secrets/https-consul-1'), verify_incoming: false };
+  const listener = { cert_file: join(folder, 'run/secrets/https-consul-1'), verify_incoming: false };
   for (const version of ['1.14.0', '2.1.0', '2.0.1+ent']) {
     const configured = doors({ ...own, 'acl-mode': 'deny' }, version);
     expect(configured).toMatchObject({
       ports: { https: 8501, grpc: -1, grpc_tls: 8503 },
-      tls: { https: door, grpc: door },
+      tls: { https: listener, grpc: listener },
       acl: { tokens: { agent: 'agent', agent_recovery: recovery(), initial_management: 'first' } },
     });
     expect(configured).not.toHaveProperty('cert_file');

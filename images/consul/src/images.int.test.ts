@@ -104,13 +104,13 @@ describe('a data volume is used only when it is known to be this node’s', () =
     blank = await createVolume(testbed);
     node = await launchNode(testbed, imageId, { 'consul-type': 'client', 'moult:environment': 'volumes' });
     await attachVolume(testbed, blank, node.instanceId);
-    const look = async () => {
+    const observe = async () => {
       const links = await node.root('ls /dev/disk/by-id || :');
       return links.includes('vol')
         ? ({ kind: 'done', value: links } as const)
         : ({ kind: 'not-yet', because: links } as const);
     };
-    await poll(look, { what: 'the device', everyMs: 200, deadlineMs: 20_000 });
+    await poll(observe, { what: 'the device', everyMs: 200, deadlineMs: 20_000 });
   });
   afterAll(() => node[Symbol.asyncDispose]());
 

@@ -79,8 +79,8 @@ test('nothing is removed from a volume that belongs to another node', async () =
   const told = (): Promise<string> => server.root('. /usr/lib/moult/metadata.sh; setting node');
   await eventually('the tag on the machine', told, (node) => node === 'consul-2');
   await expect(server.root('systemctl start consul.service')).rejects.toThrow();
-  const look = `. /usr/lib/moult/metadata.sh; mount -o ro "$(volume_device "$(setting volume)")" /var/lib/moult/data`;
-  await server.root(look);
+  const observation = `. /usr/lib/moult/metadata.sh; mount -o ro "$(volume_device "$(setting volume)")" /var/lib/moult/data`;
+  await server.root(observation);
   expect(await isNoteThere()).toBe('there');
   await server.root('umount /var/lib/moult/data');
 });

@@ -25,7 +25,7 @@ esac; }
 `;
 
 /** Calls a fake AWS that gives these responses in order and repeats the last. Returns the outcome and the number of requests. */
-function called(answers: readonly string[], patience = 75, amiss: readonly string[] = []) {
+function called(answers: readonly string[], polling = 75, amiss: readonly string[] = []) {
   writeFileSync(join(folder, 'amiss'), amiss.map((one) => `${one}\n`).join(''));
   writeFileSync(join(folder, 'answers'), answers.map((one) => `${one}\n`).join(''));
   const programs = {
@@ -39,7 +39,7 @@ printf '%s\\n%s' "\${line#* }" "\${line%% *}"`,
   };
   for (const [name, text] of Object.entries(programs))
     writeFileSync(join(folder, name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
-  const call = `${metadata}. ${library}; aws_patience=${String(patience)}; aws_call ssm application/x-amz-json-1.1 AmazonSSM.GetParameters '{}'`;
+  const call = `${metadata}. ${library}; aws_patience=${String(polling)}; aws_call ssm application/x-amz-json-1.1 AmazonSSM.GetParameters '{}'`;
   const env = { PATH: `${folder}:${process.env['PATH'] ?? ''}`, folder };
   const { status, stdout, stderr } = spawnSync('sh', ['-c', call], { encoding: 'utf8', env });
   const lines = (name: string): string[] =>

@@ -31,30 +31,30 @@ export class ClientsFirewall extends Construct {
     }).id;
     const own = this.securityGroupId;
     for (const port of clients.ports) {
-      this.#ingress(`${port.name}-members`, members, { port, from: own, says: 'from clients' });
-      this.#egress(`${port.name}-out`, port, { to: members, says: 'to members' });
+      this.#allowIngress(`${port.name}-members`, members, { port, from: own, says: 'from clients' });
+      this.#allowEgress(`${port.name}-out`, port, { to: members, says: 'to members' });
       for (const from of clients.from)
-        this.#ingress(`${port.name}-members-${from}`, members, { port, from, says: `from ${from}` });
-      if (port.ways === 'both') this.#bothWays(port, { members, from: clients.from });
+        this.#allowIngress(`${port.name}-members-${from}`, members, { port, from, says: `from ${from}` });
+      if (port.ways === 'both') this.#openBothDirections(port, { members, from: clients.from });
     }
   }
 
   /** Opens a port on which clients also accept connections: from members, from each other, and from the other client sources. */
-  #bothWays(
+  #openBothDirections(
     port: ClientPort,
     { members, from: others }: { readonly members: string; readonly from: readonly string[] },
   ): void {
     const own = this.securityGroupId;
-    this.#ingress(`${port.name}-from-members`, own, { port, from: members, says: 'from members' });
-    this.#ingress(`${port.name}-among`, own, { port, from: own, says: 'between clients' });
-    this.#egress(`${port.name}-among-out`, port, { to: own, says: 'between clients' });
+    this.#allowIngress(`${port.name}-from-members`, own, { port, from: members, says: 'from members' });
+    this.#allowIngress(`${port.name}-among`, own, { port, from: own, says: 'between clients' });
+    this.#allowEgress(`${port.name}-among-out`, port, { to: own, says: 'between clients' });
     for (const other of others) {
-      this.#ingress(`${port.name}-from-${other}`, own, { port, from: other, says: `from ${other}` });
-      this.#egress(`${port.name}-to-${other}`, port, { to: other, says: `to ${other}` });
+      this.#allowIngress(`${port.name}-from-${other}`, own, { port, from: other, says: `from ${other}` });
+      this.#allowEgress(`${port.name}-to-${other}`, port, { to: other, says: `to ${other}` });
     }
   }
 
-  #ingress(
+  #allowIngress(
     id: string,
     securityGroupId: string,
     { port, from, says }: { readonly port: ClientPort; readonly from: string; readonly says: string },
@@ -64,7 +64,11 @@ export class ClientsFirewall extends Construct {
     new VpcSecurityGroupIngressRule(this, id, { ...common, ...peerOf(from) });
   }
 
-  #egress(id: string, port: ClientPort, { to, says }: { readonly to: string; readonly says: string }): void {
+  #allowEgress(
+    id: string,
+    port: ClientPort,
+    { to, says }: { readonly to: string; readonly says: string },
+  ): void {
     new VpcSecurityGroupEgressRule(this, id, {
       securityGroupId: this.securityGroupId,
       description: `${port.name} ${says}`,

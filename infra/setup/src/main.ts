@@ -1,4 +1,4 @@
 #!/usr/bin/env node
-import { setupProgram } from '@moult/cli/internal/program';
+import { runSetupProgram } from '@moult/cli/internal/program';
 
-process.exitCode = await setupProgram(process.argv.slice(2));
+process.exitCode = await runSetupProgram(process.argv.slice(2));

@@ -1,7 +1,7 @@
-import { frozenRelease } from '@moult/laboratory';
+import { testFrozenRelease } from '@moult/laboratory';
 import { infraV1 } from './index.js';
 
-frozenRelease(infraV1, import.meta.dirname, {
+testFrozenRelease(infraV1, import.meta.dirname, {
   image: { name: 'consul', version: 'v1' },
   userData: '#!/bin/sh\n',
   service: {

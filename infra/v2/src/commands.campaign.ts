@@ -10,7 +10,7 @@ const { v1, v2 } = scripts.consul;
  * The frequently used commands to time on a cluster of `infra-v1`, and whether each starts Terraform. The first `plan` of each release
  * does; a repeated one does not.
  */
-const typed = [
+const commandLine = [
   ['plan, an upgrade is due', [v2, 'plan'], 'starts'],
   ['the same again', [v2, 'plan'], 'starts none'],
   ['plan, no upgrade is due', [v1, 'plan'], 'starts'],
@@ -62,15 +62,15 @@ function median(all: readonly Spent[], part: keyof Spent): string {
 }
 
 test('Terraform is started only for a new plan, and the times are printed', async () => {
-  const times = typed.map((): Spent[] => []);
+  const times = commandLine.map((): Spent[] => []);
   for (let round = 1; round <= 3; round += 1) {
-    for (const [at, [name, args, expected]] of typed.entries()) {
+    for (const [at, [name, args, expected]] of commandLine.entries()) {
       const spent = await timed(args);
       expect(spent.terraform > 0 ? 'starts' : 'starts none', name).toBe(expected);
       times[at]?.push(spent);
     }
   }
-  const rows = typed.map(([command], at) => {
+  const rows = commandLine.map(([command], at) => {
     const all = times[at] ?? [];
     const [whole, loading, inTerraform] = (['whole', 'loading', 'terraform'] as const).map((part) =>
       median(all, part),

@@ -6,7 +6,7 @@ import {
   phrases,
   scripts,
   settingsWith,
-  type TypedEnd,
+  type CommandEnd,
 } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { z } from 'zod';
@@ -31,11 +31,11 @@ afterAll(() => lab[Symbol.asyncDispose]());
 /** Asks the leader whether Autopilot's removal of dead servers is currently disabled. */
 async function guard(): Promise<string> {
   await using cluster = await lab.openForObservation();
-  return (await cluster.eyes.driver.look(['consul-1', 'consul-2', 'consul-3'])).guard.kind;
+  return (await cluster.observationPorts.driver.look(['consul-1', 'consul-2', 'consul-3'])).guard.kind;
 }
 
 /** The command in the output's `next:` line, without its prefix. */
-function next({ said }: TypedEnd): string | undefined {
+function next({ said }: CommandEnd): string | undefined {
   return /^next: .*npx @moult\/(infra-v2 .*)$/m.exec(said)?.[1];
 }
 
@@ -46,7 +46,7 @@ function next({ said }: TypedEnd): string | undefined {
 const signalGapMs = 1_000;
 
 /** Runs `upgrade`, and sends Ctrl-C at a line that matches each pattern of `when`, in order. */
-function interrupted(when: readonly RegExp[]): Promise<TypedEnd> {
+function interrupted(when: readonly RegExp[]): Promise<CommandEnd> {
   const left = [...when];
   let earliest = 0;
   return lab.type([v2, 'upgrade'], {
@@ -103,7 +103,7 @@ test('Ctrl-C twice stops at once, with everything in the journal', async () => {
 }, 300_000);
 
 test('a pause from another process stops the runner when no node is down, and the journal has the reason', async () => {
-  let pause: Promise<TypedEnd> | undefined;
+  let pause: Promise<CommandEnd> | undefined;
   const end = await lab.type([v2, 'upgrade'], {
     onLine: (line) => {
       if (/start-service .*✓/.test(line)) pause ??= lab.type([v2, 'pause', '--because', 'lunch']);

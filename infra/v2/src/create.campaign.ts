@@ -8,14 +8,14 @@ import {
   type Moment,
   phrases,
   scripts,
-  type TypedEnd,
+  type CommandEnd,
 } from '@moult/laboratory';
 import { clusterValues } from '@moult/operator/internal';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { isLockNoted, lockSeen } from './testing/lock-seen.js';
+import { isLockNoted, readLock } from './testing/read-lock.js';
 import { launchOutsider } from './testing/outsider.js';
 import { dialling, runOn } from './testing/shells.js';
-import { typedWithTerraformKilled } from './testing/terraform-killed.js';
+import { runAndKillTerraform } from './testing/terraform-killed.js';
 
 const { v1 } = scripts.consul;
 
@@ -76,9 +76,9 @@ async function killedIn(phase: RegExp | Moment): Promise<void> {
 async function killedWithTerraform(
   at: 'init' | 'plan',
   isTime?: (lab: Laboratory) => Promise<boolean>,
-): Promise<TypedEnd> {
+): Promise<CommandEnd> {
   const death = { at, who: 'both', ...(isTime === undefined ? {} : { isTime }) } as const;
-  const end = await typedWithTerraformKilled(lab, [v1, 'create'], death);
+  const end = await runAndKillTerraform(lab, [v1, 'create'], death);
   expect(end.code, `${at}: ${end.said}`).toBeNull();
   return end;
 }
@@ -87,18 +87,18 @@ async function killedWithTerraform(
 // even if it is killed too.
 test('after kills with Terraform in plan, init and plan again, the next command proves each lock to be stale', async () => {
   await killedWithTerraform('plan', isLockNoted);
-  const first = await lockSeen(lab);
+  const first = await readLock(lab);
   expect(first.there).not.toBeNull();
   // Delete Terraform's working directory, so that the next command runs `terraform init` again.
   await rm(join(lab.folder, 'home/dev/consul/terraform'), { recursive: true });
   await killedWithTerraform('init');
-  expect(await lockSeen(lab)).toEqual(first);
+  expect(await readLock(lab)).toEqual(first);
   const third = await killedWithTerraform('plan', async () => {
-    const { there } = await lockSeen(lab);
+    const { there } = await readLock(lab);
     return there !== first.there && (await isLockNoted(lab));
   });
   expect(third.said).toContain(phrases.staleLockRemoved);
-  expect((await lockSeen(lab)).there).not.toBeNull();
+  expect((await readLock(lab)).there).not.toBeNull();
 }, 300_000);
 
 test('a creation killed once in every phase yields the same cluster, with no duplicate or leftover', async () => {

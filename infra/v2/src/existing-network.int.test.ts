@@ -6,7 +6,7 @@ import {
 import { consulService } from '@moult/cli';
 import { expectReasons, Laboratory, phrases, scripts, takeBlock } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { countReads } from './testing/looks.js';
+import { countReads } from './testing/repeats.js';
 import {
   addEndpoint,
   describeNetwork,

@@ -1,7 +1,7 @@
-import { frozenRelease } from '@moult/laboratory';
+import { testFrozenRelease } from '@moult/laboratory';
 import { infraV2 } from './index.js';
 
-frozenRelease(infraV2, import.meta.dirname, {
+testFrozenRelease(infraV2, import.meta.dirname, {
   image: { name: 'consul', version: 'v2' },
   userData: '#!/bin/sh\n',
   service: {

@@ -1,4 +1,4 @@
-import { keptSnapshots, removeResource } from '@moult/aws/internal';
+import { listKeptSnapshots, removeResource } from '@moult/aws/internal';
 import { consulService } from '@moult/cli';
 import {
   type ExpectedHalt,
@@ -8,7 +8,7 @@ import {
   type Moment,
   scripts,
   settingsWith,
-  type TypedEnd,
+  type CommandEnd,
 } from '@moult/laboratory';
 import { clusterValues } from '@moult/operator/internal';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -46,7 +46,7 @@ afterAll(() => lab[Symbol.asyncDispose]());
 
 /** Expects a halted run with this step and cause, and that all earlier instances still exist. */
 async function expectHalted(
-  { code, said }: TypedEnd,
+  { code, said }: CommandEnd,
   halt: ExpectedHalt,
   before: readonly string[],
 ): Promise<void> {
@@ -55,7 +55,7 @@ async function expectHalted(
   expect(said).toMatch(/^next: .*npx (nx run |@moult\/)infra-v2[ :]/m);
   expect(await lab.instances()).toEqual(expect.arrayContaining([...before]));
   await using cluster = await lab.openForObservation();
-  const { members } = await cluster.eyes.driver.look(['consul-1', 'consul-2', 'consul-3']);
+  const { members } = await cluster.observationPorts.driver.look(['consul-1', 'consul-2', 'consul-3']);
   const healthy = members.filter(({ answer }) => answer.kind === 'answered' && answer.healthy);
   expect(healthy.length).toBeGreaterThanOrEqual(2);
 }
@@ -104,8 +104,8 @@ test('a snapshot that is lost while its run is dead halts the run, and a rollbac
   };
   expect((await lab.type([v2, 'upgrade'], { env, endsAt: moment })).code).toBeNull();
   const { ec2, ec2Reads } = lab.clients;
-  const taken = (): ReturnType<typeof keptSnapshots> =>
-    keptSnapshots(ec2Reads, { environment: 'dev', cluster: 'consul' });
+  const taken = (): ReturnType<typeof listKeptSnapshots> =>
+    listKeptSnapshots(ec2Reads, { environment: 'dev', cluster: 'consul' });
   // EC2 reads are eventually consistent.
   await expect.poll(taken, { timeout: 20_000 }).toHaveLength(1);
   for (const { id } of await taken()) await removeResource(ec2, { kind: 'snapshot', id });
@@ -130,11 +130,11 @@ test('a new instance whose service never responds halts the run, and the printed
     expect(await runOn(sshPool, replacement, neverHealthy)).toContain('sleep infinity');
   });
   // Simulates an operator who uses Nx in a checkout, so that the hints are Nx commands too.
-  const typed = {
+  const flags = {
     MOULT_NX: 'yes',
     MOULT_SETTINGS: settingsWith({ deadlinesMs: { prove: unhealthyDeadlineMs } }),
   };
-  const halted = await lab.type([v2, 'upgrade'], { env: typed, onLine: spoilt.onLine });
+  const halted = await lab.type([v2, 'upgrade'], { env: flags, onLine: spoilt.onLine });
   await spoilt.done();
   await expectHalted(halted, { step: 'prove', cause: 'deadline-exceeded' }, Object.values(before));
   expect(halted.said).toContain(' 40 s');

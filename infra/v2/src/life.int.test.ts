@@ -94,9 +94,9 @@ let tunnel: ReturnType<Laboratory['type']>;
 
 test('an operator connects from a host that cannot reach any Consul port', async () => {
   const asked = 'await fetch("http://" + process.env.CONSUL_HTTP_ADDR + "/v1/status/leader")';
-  const look = `console.log(await (${asked}).text())`;
+  const observation = `console.log(await (${asked}).text())`;
   const command = (script: string) => ['--', process.execPath, '--input-type=module', '-e', script] as const;
-  const end = await lab.type([v1, 'connect', ...command(look)]);
+  const end = await lab.type([v1, 'connect', ...command(observation)]);
   expect(end.code, end.said).toBe(0);
   expect(end.data).toMatch(/^"10\.\d+\.\d+\.\d+:8300"$/m);
   tunnel = lab.type([v1, 'connect', ...command(writer)], { env: { STOP: join(lab.folder, 'stop') } });

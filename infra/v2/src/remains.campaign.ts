@@ -10,7 +10,7 @@ import {
   phrases,
   scripts,
   settingsWith,
-  type TypedEnd,
+  type CommandEnd,
 } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { killTerraform } from './testing/processes.js';
@@ -41,12 +41,12 @@ async function expectNothingOf(environment: string): Promise<void> {
 }
 
 /** The name of the throwaway environment in a command's output. */
-function environmentIn({ said }: TypedEnd): string {
+function environmentIn({ said }: CommandEnd): string {
   return /\b(test-[0-9a-f]{8})\b/.exec(said)?.[1] ?? said;
 }
 
 /** Runs `test-create`, and sends Ctrl-C at the first matching line. */
-function interruptedAt(moment: RegExp): Promise<TypedEnd> {
+function interruptedAt(moment: RegExp): Promise<CommandEnd> {
   let isSent = false;
   return lab.type([v1, 'test-create'], {
     onLine: (line, child) => {
@@ -138,7 +138,7 @@ test('a sweep removes only the expired leftovers of a killed run', async () => {
 }, 600_000);
 
 /** Repeats a command until the earlier runner's lease and its margin have expired. */
-async function afterLeaseExpires(args: Parameters<Laboratory['type']>[0]): Promise<TypedEnd> {
+async function afterLeaseExpires(args: Parameters<Laboratory['type']>[0]): Promise<CommandEnd> {
   const until = Date.now() + 120_000;
   for (;;) {
     const end = await lab.type(args);
@@ -161,7 +161,7 @@ async function moveElsewhere(): Promise<void> {
 test('a frozen destroy that wakes up removes nothing of a cluster created meanwhile', async () => {
   const created = await lab.type([v1, 'create']);
   expect(created.code, created.said).toBe(0);
-  let frozen: Promise<TypedEnd> | undefined;
+  let frozen: Promise<CommandEnd> | undefined;
   const pid = await new Promise<number>((done, never) => {
     frozen = lab.type([v1, 'destroy', '--yes'], {
       onLine: (line, child) => {

@@ -1,8 +1,8 @@
 import { consulService } from '@moult/cli';
 import { expectReasons, Laboratory, phrases, scripts } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { isLockNoted, lockSeen } from './testing/lock-seen.js';
-import { typedWithTerraformKilled } from './testing/terraform-killed.js';
+import { isLockNoted, readLock } from './testing/read-lock.js';
+import { runAndKillTerraform } from './testing/terraform-killed.js';
 
 const { v1, v2 } = scripts.consul;
 
@@ -14,14 +14,14 @@ beforeAll(async () => {
 
 afterAll(() => lab[Symbol.asyncDispose]());
 
-const isLocked = async (): Promise<boolean> => (await lockSeen(lab)).there !== null;
+const isLocked = async (): Promise<boolean> => (await readLock(lab)).there !== null;
 
 /** Whether the apply is half-way: subnets are created only after the VPC. */
 const isHalfApplied = async (): Promise<boolean> =>
   (await isLockNoted(lab)) && ((await lab.census())['subnet'] ?? 0) > 0;
 
 test('a killed Terraform leaves its lock, and the command explains what happens to it', async () => {
-  const end = await typedWithTerraformKilled(lab, [v1, 'create'], {
+  const end = await runAndKillTerraform(lab, [v1, 'create'], {
     at: 'apply',
     who: 'terraform',
     isTime: isHalfApplied,
@@ -34,7 +34,7 @@ test('a killed Terraform leaves its lock, and the command explains what happens 
 }, 300_000);
 
 test('if it is killed with its runner, the next runner proves both locks to be stale', async () => {
-  const end = await typedWithTerraformKilled(lab, [v1, 'create'], {
+  const end = await runAndKillTerraform(lab, [v1, 'create'], {
     at: 'apply',
     who: 'both',
     isTime: isLockNoted,
@@ -96,7 +96,7 @@ async function rolledAfter(command: 'upgrade' | 'rollback', before: readonly str
 test('a kill during an upgrade’s apply replaces no node, and the same command upgrades', async () => {
   const before = await lab.instances();
   const death = { at: 'apply', who: 'terraform', isTime: isLockNoted } as const;
-  const killed = await typedWithTerraformKilled(lab, [v2, 'upgrade'], death);
+  const killed = await runAndKillTerraform(lab, [v2, 'upgrade'], death);
   expectReasons(killed, ['terraform-failed']);
   expect(killed.said).toContain(phrases.lockRemains);
   expect(killed.said).toContain('next: ENV=dev npx @moult/infra-v2 upgrade');
@@ -107,6 +107,6 @@ test('a kill during an upgrade’s apply replaces no node, and the same command 
 test('a kill of Terraform and its runner during a rollback’s apply replaces no node, and the same command rolls back', async () => {
   const before = await lab.instances();
   const death = { at: 'apply', who: 'both', isTime: isLockNoted } as const;
-  expect((await typedWithTerraformKilled(lab, [v2, 'rollback'], death)).code).toBeNull();
+  expect((await runAndKillTerraform(lab, [v2, 'rollback'], death)).code).toBeNull();
   await rolledAfter('rollback', before);
 }, 600_000);

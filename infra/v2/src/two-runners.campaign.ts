@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { consulService } from '@moult/cli';
-import { expectReasons, Laboratory, scripts, type TypedEnd } from '@moult/laboratory';
+import { expectReasons, Laboratory, scripts, type CommandEnd } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
 const { v1, v2 } = scripts.consul;
@@ -23,7 +23,7 @@ const everything = async () => ({
 });
 
 /** Repeats the command until the frozen runner's lease and its margin have expired. */
-async function afterLeaseExpires(): Promise<TypedEnd> {
+async function afterLeaseExpires(): Promise<CommandEnd> {
   const until = Date.now() + 60_000;
   for (;;) {
     const end = await lab.type([v2, 'upgrade']);
@@ -39,7 +39,7 @@ test('a runner frozen between its journal entry and its call changes nothing onc
     step: 'detach-volume',
     signal: 'SIGSTOP',
   } as const;
-  const watched: { first?: Promise<TypedEnd> } = {};
+  const watched: { first?: Promise<CommandEnd> } = {};
   const pid = await new Promise<number>((frozen, never) => {
     watched.first = lab.type([v2, 'upgrade'], {
       endsAt: moment,

@@ -1,12 +1,12 @@
 export { alarmReader, type AlarmState } from './calls/alarms.js';
-export { hostKeysShown } from './console/read-host-keys.js';
+export { readConsoleHostKeys } from './console/read-host-keys.js';
 export { connect } from './ssh/connect.js';
 export { fingerprint, parseHostKey, type HostKey } from './ssh/host-key.js';
-export { egressAddress, refuseJump } from './ssh/egress-address.js';
+export { findEgressAddress, refuseJump } from './ssh/egress-address.js';
 export { userSshRoute } from './ssh/user-ssh-route.js';
 export { endpointConnections, readVia, viaTarget } from './ssh/via.js';
-export { viaAddress } from './ssh/via-address.js';
-export { publicKeysOf } from './ssh/public-keys.js';
+export { findViaAddress } from './ssh/via-address.js';
+export { listPublicKeys } from './ssh/public-keys.js';
 export { newLoginKey, type LoginKey } from './ssh/key-pair.js';
 export type {
   CommandExit,
@@ -30,7 +30,7 @@ export {
   thisProcess,
 } from './process/owner.js';
 export { ignoreFolder } from './process/ignore-folder.js';
-export { oncePerWish, onStopSignals } from './process/stop-signals.js';
+export { deduplicateStopSignals, onStopSignals } from './process/stop-signals.js';
 export { isFatalAwsError } from './wait/fatal.js';
 export { withTimeout } from './wait/with-timeout.js';
 export { DeadlinePassed, poll, type PollResult, type PollOptions } from './wait/poll.js';
@@ -48,11 +48,11 @@ export { withAllPages } from './calls/all-pages.js';
 export { gated } from './calls/gated.js';
 export { EndpointGone, retryingRefusedConnections, refusedMs } from './calls/refused-connections.js';
 export { failureOf } from './calls/failure-of.js';
-export { type KeptSnapshot, keptSnapshots } from './ec2/kept-snapshots.js';
-export { lossesAhead } from './ec2/previous-instance.js';
+export { type KeptSnapshot, listKeptSnapshots } from './ec2/kept-snapshots.js';
+export { listLostSettings } from './ec2/previous-instance.js';
 export { findLostAddresses, describeLostAddress } from './ec2/public-address.js';
 export { type ReachedService, readVpcRoutes, subnetRoute } from './ec2/vpc-routes.js';
-export { protectionOf } from './ec2/protection.js';
+export { readProtection } from './ec2/protection.js';
 export type { Ec2Parts } from './ec2/machines.js';
 export { tagKeys, tagOf } from './ec2/tags.js';
 export { listObjects, type ObjectLocation } from './s3/objects.js';
@@ -60,14 +60,14 @@ export type { SshLogin } from './guest/ssh-pool.js';
 export { runScript } from './guest/query-guest.js';
 export { initialisedCommand, markEmpty, readFormatStage } from './guest/format-mark.js';
 export { withdrawInitialise } from './guest/initialise-tag.js';
-export { type FileSystemSize, fileSystemSize, growFileSystem } from './guest/file-system.js';
+export { type FileSystemSize, measureFileSystemSize, growFileSystem } from './guest/file-system.js';
 export { dataPath, guestStatusSchema, type GuestStatus } from './guest/protocol.js';
 export { serviceLogScript } from './guest/scripts/service-log.js';
 export { statusScript } from './guest/scripts/status.js';
-export { credentialsExpiry } from './observe/credentials-expiry.js';
+export { readCredentialsExpiry } from './observe/credentials-expiry.js';
 export type { Pins } from './s3/pins.js';
 export { withThrottleRetry } from './calls/throttle-retry.js';
-export { allows, type Asked, type EvaluatedPolicy } from './permissions/allows.js';
+export { allows, type PolicyRequest, type EvaluatedPolicy } from './permissions/allows.js';
 export { diskKeyPolicy, imagePolicy } from './permissions/image-policy.js';
 export type { PolicyScope } from './permissions/operator-policy.js';
 export { withTunnel } from './permissions/tunnel-policy.js';
@@ -78,7 +78,7 @@ export { backupKeyFolder, type ParameterFolders, parameterFolders } from './ssm/
 export { type BackupContent, type BackupManifest, BackupStore } from './backup/backup-store.js';
 export { grantArchiveRead, revokeArchiveRead } from './backup/archive-grant.js';
 export { keepImageUntil } from './backup/keep-image.js';
-export { type AcceptedPlan, acceptedPlans } from './backup/accepted-plans.js';
+export { type AcceptedPlan, readAcceptedPlans } from './backup/accepted-plans.js';
 export {
   buildStoppedGuard,
   discardStagedSnapshot,
@@ -91,7 +91,7 @@ export {
 } from './backup/load-snapshot.js';
 export { stagedPath, stagingPath } from './backup/staging-scripts.js';
 export { initializationMiBps, SourceVolumes } from './backup/source-volumes.js';
-export { startSnapshot, type VolumeSnapshot, volumeSnapshots } from './backup/volume-snapshots.js';
+export { startSnapshot, type VolumeSnapshot, listVolumeSnapshots } from './backup/volume-snapshots.js';
 export {
   type RestoreEntry,
   type RestoreStage,
@@ -114,25 +114,25 @@ export { listRuns } from './s3/runs.js';
 export { checkBucketOwner, expectBucketOwner } from './s3/bucket-owner.js';
 export { ensureBucket } from './s3/ensure-bucket.js';
 export { keepUnknownKeys, type ParsedRecord, parseRecord, tryParseRecord } from './s3/stored-record.js';
-export { objectText } from './s3/object-text.js';
+export { readObjectText } from './s3/object-text.js';
 export { removeObject, removeObjects } from './s3/remove-objects.js';
-export { type ClusterInstance, clusterInstances } from './environment/cluster-instances.js';
+export { type ClusterInstance, listClusterInstances } from './environment/cluster-instances.js';
 export type { InstanceFacts } from './ec2/instance.js';
-export { callerIdentity, type CallerIdentity } from './environment/account.js';
+export { readCallerIdentity, type CallerIdentity } from './environment/account.js';
 export { findKeyPair, importKeyPair } from './environment/key-pairs.js';
-export { availableZones, listVpcs } from './environment/networks.js';
-export { findInstanceType, type InstanceTypeFound, unfit, zonesWith } from './ec2/instance-types.js';
+export { listAvailableZones, listVpcs } from './environment/networks.js';
+export { findInstanceType, type InstanceTypeFound, unfit, listZonesOffering } from './ec2/instance-types.js';
 export { templateVersions, type TemplateVersion } from './environment/template-versions.js';
 export { listResources, type Resource, resourceKinds } from './environment/resources.js';
 export {
-  addressesIn,
+  listUsedAddresses,
   type AddressUse,
   findSubnets,
-  reservedBlocks,
+  listReservedBlocks,
   type SubnetFound,
 } from './environment/subnets.js';
 export { type AddressTaken, holdAddresses } from './environment/held-addresses.js';
-export { foreignResourcesInVpc, foreignUsersOfGroups } from './environment/foreign-resources.js';
+export { listForeignResourcesInVpc, listForeignUsersOfGroups } from './environment/foreign-resources.js';
 export { removeResource, unlinkSecurityGroups } from './environment/remove-resource.js';
 export {
   detachPolicies,
@@ -142,12 +142,12 @@ export {
   removeInstanceProfile,
   removeInstanceRole,
 } from './environment/instance-roles.js';
-export { clockOffset } from './preflight/clock-offset.js';
-export { newestBase } from './preflight/base-image.js';
-export { deniedActions } from './preflight/denied-actions.js';
-export { type DiskKey, diskKey } from './preflight/disk-key.js';
-export { type DeniedCall, deniedCalls } from './preflight/dry-runs.js';
-export { isStandardType, processorQuota, type Quota, vpcQuota } from './preflight/quotas.js';
+export { measureClockOffset } from './preflight/clock-offset.js';
+export { findNewestBase } from './preflight/base-image.js';
+export { listDeniedActions } from './preflight/denied-actions.js';
+export { type DiskKey, readDiskKey } from './preflight/disk-key.js';
+export { type DeniedCall, listDeniedCalls } from './preflight/dry-runs.js';
+export { isStandardType, readProcessorQuota, type Quota, readVpcQuota } from './preflight/quotas.js';
 export { quotasBeside } from './preflight/quotas-client.js';
 export { adoptedEnvironment, type AdoptedNode, type Companion, siteOf } from './adopted/site.js';
 export { AdoptedObserver, type RootSessionSource } from './adopted/adopted-observer.js';
@@ -157,7 +157,7 @@ export { Ec2Roots, listRootTasks } from './adopted/roots.js';
 export { RootSshPool } from './adopted/root-ssh-pool.js';
 export { dryRunReplacement } from './adopted/dry-run-replacement.js';
 export { bootModeProblems } from './adopted/image-features.js';
-export { imageNamed, instancesFit, unfitFor } from './adopted/image-fit.js';
+export { findNamedImage, readInstanceRequirements, unfitFor } from './adopted/image-fit.js';
 export { readParameter } from './adopted/secret-parameter.js';
 export { adoptedPolicy } from './adopted/adopted-policy.js';
 export {
@@ -168,15 +168,15 @@ export {
   type ServerFacts,
 } from './adopted/survey.js';
 export { type InstanceSelection, type InstanceSurvey, surveyInstances } from './adopted/survey-instances.js';
-export { shownHostKey } from './ssh/shown-host-key.js';
+export { readPresentedHostKey } from './ssh/shown-host-key.js';
 export { trialEnvironment } from './adopted/trial-policy.js';
 export { carryLimits, savedFilesName } from './adopted/scripts/node-files.js';
-export { overwrittenFiles, packNodeFiles, tryEmptyStart, tryImage } from './adopted/trial-checks.js';
+export { listOverwrittenFiles, packNodeFiles, tryEmptyStart, tryImage } from './adopted/trial-checks.js';
 export {
   makeMachineWithoutData,
   makeTrialMachine,
   type TrialRequest,
-  userDataOf,
+  readUserData,
 } from './adopted/trial-machine.js';
 export { longestSnapshotMs } from './adopted/trial-snapshot.js';
 export {
@@ -187,13 +187,13 @@ export {
 } from './adopted/suspended-groups.js';
 export { giveOwnVolume, moveData } from './adopted/own-volume.js';
 export { retagCluster } from './environment/retag.js';
-export { volumesBeingModified } from './ec2/volume-modifications.js';
+export { listVolumeModifications } from './ec2/volume-modifications.js';
 export {
   type VolumeUse,
   markFounding,
   parseVolumeUse,
   volumeUseCommand,
-  volumeUses,
+  readVolumeUses,
 } from './ec2/volume-tags.js';
 export {
   markVolumesRemoved,

@@ -7,7 +7,7 @@ import {
 import { CreateBucketCommand } from '@aws-sdk/client-s3';
 import { LocalCloud } from '@moult/local-cloud';
 import type { CallRecord } from '@moult/local-cloud/internal';
-import type { Call, GuestSeen, Outcome } from '@moult/rolling-upgrade/internal';
+import type { Call, ObservedGuest, Outcome } from '@moult/rolling-upgrade/internal';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { closeClients, newClients, type Clients } from './calls/clients.js';
@@ -79,11 +79,11 @@ async function twice(act: () => Promise<Outcome>): Promise<Readonly<Record<strin
   return result;
 }
 
-async function until<T>(what: string, look: () => Promise<T>, holds: (seen: T) => boolean): Promise<T> {
-  let seen = await look();
+async function until<T>(what: string, observe: () => Promise<T>, holds: (seen: T) => boolean): Promise<T> {
+  let seen = await observe();
   for (let tries = 0; tries < 100 && !holds(seen); tries += 1) {
     await sleep(300);
-    seen = await look();
+    seen = await observe();
   }
   expect(holds(seen), `${what}: ${JSON.stringify(seen)}`).toBe(true);
   return seen;
@@ -92,7 +92,7 @@ async function until<T>(what: string, look: () => Promise<T>, holds: (seen: T) =
 function adapters() {
   const { site } = place;
   const { ec2, ec2Reads, s3 } = clients;
-  const doors = new SshPool({
+  const sshPool = new SshPool({
     ec2Reads,
     pins: new S3Pins(s3, { bucket, prefix: 'pins/test/demo/' }),
     login: { user: 'admin', auth: { kind: 'key', privateKey: login.privateKey } },
@@ -100,12 +100,12 @@ function adapters() {
   });
   const parts = { ec2, ec2Reads, site, now };
   return {
-    doors,
+    sshPool,
     machines: new Ec2Machines(parts),
     belongings: new Ec2Attachments(parts, { keepSnapshotsMs: 86_400_000 }),
-    guests: new SshGuests(parts, doors, 'demo'),
-    eyes: new AwsObserver({ ec2Reads, site, doors, service: 'demo', now }),
-    [Symbol.asyncDispose]: () => doors[Symbol.asyncDispose](),
+    guests: new SshGuests(parts, sshPool, 'demo'),
+    eyes: new AwsObserver({ ec2Reads, site, doors: sshPool, service: 'demo', now }),
+    [Symbol.asyncDispose]: () => sshPool[Symbol.asyncDispose](),
   };
 }
 
@@ -140,7 +140,7 @@ async function changeByHand(id: string): Promise<void> {
 
 test('a swap on local machines with every call made twice moves data and address, and duplicates nothing', async () => {
   await using all = adapters();
-  const { doors, machines, belongings: attachments, guests, eyes: observer } = all;
+  const { sshPool, machines, belongings: attachments, guests, eyes: observer } = all;
   const { template, node: home } = place;
   const { name: node, zone, volumeId: volume, serviceAddress: address } = home;
   const image = cloud.baseImageId;
@@ -151,7 +151,7 @@ test('a swap on local machines with every call made twice moves data and address
     await until(
       'a login',
       () =>
-        doors
+        sshPool
           .open(instance, 2_000)
           .then(makeDemo)
           .then(() => 'in', String),
@@ -159,7 +159,7 @@ test('a swap on local machines with every call made twice moves data and address
     );
     return instance;
   };
-  const guest = async (instance: string): Promise<GuestSeen['answer'] | undefined> =>
+  const guest = async (instance: string): Promise<ObservedGuest['answer'] | undefined> =>
     (await observer.guests([instance]))[0]?.answer;
   const give = async (instance: string): Promise<void> => {
     await twice(() => attachments.attach({ kind: 'attach-volume', volume, instance }, call('attach')));
@@ -204,7 +204,7 @@ test('a swap on local machines with every call made twice moves data and address
   const { snapshot: taken } = await twice(() => attachments.snapshot(snapshot, call('snapshot')));
   await give(replacement);
   await run(replacement, 'never', 'rejoin');
-  const session = await doors.open(replacement, 2_000);
+  const session = await sshPool.open(replacement, 2_000);
   const { stdout } = await session.exec('sudo -n cat /var/lib/moult/data/started-on', { deadlineMs: 5_000 });
   expect(stdout.trim().split('\n')).toHaveLength(2);
 
@@ -235,17 +235,17 @@ test('DeleteOnTermination of a data volume is cleared before its instance is ter
   await using all = adapters();
   const { machines, eyes: observer } = all;
   const { volumeId: volume } = place.node;
-  const look = () => observer.cloud('demo', [volume]);
-  const { instances } = await look();
+  const observe = () => observer.cloud('demo', [volume]);
+  const { instances } = await observe();
   const instance = instances.find(({ state }) => state === 'running')?.id ?? '';
   const device = { DeviceName: '/dev/sdf', Ebs: { DeleteOnTermination: true } };
   const command = new ModifyInstanceAttributeCommand({ InstanceId: instance, BlockDeviceMappings: [device] });
   await byTheTest(() => clients.ec2.send(command));
-  await until('the flag', look, (one) =>
+  await until('the flag', observe, (one) =>
     one.instances.some(({ deletesOnTermination: ends }) => ends !== 'unread' && ends.includes(volume)),
   );
   await twice(() => machines.terminate({ kind: 'terminate', instance }, call('end')));
-  const after = await until('the end', look, (one) => one.volumes[0]?.attachment.kind === 'free');
+  const after = await until('the end', observe, (one) => one.volumes[0]?.attachment.kind === 'free');
   expect(after.volumes).toMatchObject([{ id: volume, attachment: { kind: 'free' }, history: 'initialised' }]);
 });
 

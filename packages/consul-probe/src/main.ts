@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-import { asProcess } from '@moult/member-probe/internal';
+import { runAsProcess } from '@moult/member-probe/internal';
 import { runProgram } from './cli/program.js';
 
-await asProcess(runProgram);
+await runAsProcess(runProgram);

@@ -2,7 +2,7 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { LookFocus } from '@moult/rolling-upgrade/internal';
+import type { ObservationFocus } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection } from '@moult/service';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { explainUnusedRows } from './members/explain.js';
@@ -37,7 +37,7 @@ afterEach(() => cluster[Symbol.asyncDispose]());
 const load = (changes: object) => described({ ...leaderless, ...changes });
 const driver = (changes: object = {}, rules = rulesOf(load(changes))) =>
   describedService(load(changes)).driver({ connection, rules, snapshots: '' });
-const answers = async (changes: object, focus?: LookFocus) =>
+const answers = async (changes: object, focus?: ObservationFocus) =>
   (await driver(changes).look(nodes, focus)).members.map(({ answer }) => answer);
 const sentTo = (request: string) =>
   cluster.requests.filter((one) => one.endsWith(request)).map((one) => one.split(' ')[0]);

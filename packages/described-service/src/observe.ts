@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
 import type { MemberAnswer, ServiceTraits } from '@moult/rolling-upgrade';
-import type { LookFocus, ServiceSeen, UnsafeSetting } from '@moult/rolling-upgrade/internal';
+import type { ObservationFocus, ObservedService, UnsafeSetting } from '@moult/rolling-upgrade/internal';
 import { succeeds } from './files.js';
 import type { Description } from './format/description.js';
 import type { LoadedDescription } from './format/load.js';
@@ -12,8 +12,8 @@ import { cautionsOf, nameLevelFact, nameUpgradeFact } from './rules.js';
 export async function observeService(
   context: QueryContext & { readonly loaded: LoadedDescription; readonly traits: ServiceTraits },
   nodes: readonly string[],
-  focus?: LookFocus,
-): Promise<ServiceSeen> {
+  focus?: ObservationFocus,
+): Promise<ObservedService> {
   const { loaded, traits, description, connection } = context;
   const at = connection.now();
   const states = await queryMembers(context, nodes, focus);
@@ -64,7 +64,10 @@ function listWarnings(states: readonly MemberState[], nodes: readonly string[]):
 }
 
 /** The facts that the rules for upgrades and rollbacks read. */
-function listFacts({ finalize }: Description, states: readonly MemberState[]): Pick<ServiceSeen, 'facts'> {
+function listFacts(
+  { finalize }: Description,
+  states: readonly MemberState[],
+): Pick<ObservedService, 'facts'> {
   const failed = states.flatMap(({ version, safeToUpgrade = [] }) =>
     safeToUpgrade.flatMap((because, check) =>
       because === null ? [] : [[nameUpgradeFact(check, version), because] as const],

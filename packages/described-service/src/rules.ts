@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import { readVersion } from '@moult/member-probe';
 import { compareVersions, goDurationMs, type Version } from '@moult/member-probe/internal';
 import type { ServiceRules, ServiceTraits } from '@moult/rolling-upgrade';
-import type { Ruling, ServiceCall, WayBack } from '@moult/rolling-upgrade/internal';
+import type { Ruling, ServiceCall, DowngradeQuery } from '@moult/rolling-upgrade/internal';
 import { type Change, changePoints, type Description } from './format/description.js';
 import type { LoadedDescription } from './format/load.js';
 
@@ -89,7 +89,7 @@ export function timeoutMsOf({ timeout = '1m' }: Change): number {
  * Safety rule: once every member runs a new series, a rollback needs evidence that it is not finalized. A run reports no such fact, because
  * `finalize` is refused meanwhile.
  */
-function refuseFinalized({ from, to, spread, facts }: WayBack): Ruling | undefined {
+function refuseFinalized({ from, to, spread, facts }: DowngradeQuery): Ruling | undefined {
   const finalized = facts?.['finalized'] ?? 'no';
   const isSameSeries = from.split('.', 2).join() === to.split('.', 2).join();
   if (spread === 'mixed' || isSameSeries || finalized === 'no') return undefined;
@@ -108,7 +108,7 @@ export function nameLevelFact(feature: string): string {
  * Safety rule: a rollback does not start a release that lacks a feature level of the cluster. Levels that cannot be read do not block it,
  * because the failure that calls for the rollback may be the cause.
  */
-function compareLevels(features: readonly string[], { to, facts = {} }: WayBack): Ruling {
+function compareLevels(features: readonly string[], { to, facts = {} }: DowngradeQuery): Ruling {
   const target = to.split('.', 2).join('.');
   const unsupported = features.flatMap((feature) => {
     const needed = facts[nameLevelFact(feature)];
@@ -134,7 +134,7 @@ export function nameUpgradeFact(check: number, version: string): string {
 /** Safety rule: a member changes its series only if the checks for that step hold. Those of a member that is upgraded already do not count. */
 function refuseUnprepared(
   { safeToUpgrade }: Description,
-  { from, to, facts = {} }: Record<'from' | 'to', string> & { readonly facts: WayBack['facts'] },
+  { from, to, facts = {} }: Record<'from' | 'to', string> & { readonly facts: DowngradeQuery['facts'] },
 ): Ruling | undefined {
   const [old, next] = [readVersion(from), readVersion(to)];
   if (old === null || next === null || seriesOf(old) === seriesOf(next)) return undefined;

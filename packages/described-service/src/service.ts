@@ -1,5 +1,5 @@
 import { reasonOf } from '@moult/member-probe/internal';
-import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedService } from '@moult/rolling-upgrade/internal';
 import type { AdoptionSupport, ClusterConnection, ClusterHealth, ServiceDefinition } from '@moult/service';
 import { buildCreationCapabilities } from './create/capabilities.js';
 import { describedDriver } from './driver.js';
@@ -56,17 +56,17 @@ export function describedService(
     ...buildScriptedWorkload(description),
     adoption: {
       ...discoveryOf(description),
-      health: (connection) => healthOf(contextFor(connection), connection),
+      health: (connection) => observeHealth(contextFor(connection), connection),
     },
   };
 }
 
 /** Adds a warning for each list under `needs` that cannot be read, so that a plan shows it before any node is replaced. */
 async function warnOfUnproved(
-  seen: ServiceSeen,
+  seen: ObservedService,
   description: Description,
   connection: ClusterConnection,
-): Promise<ServiceSeen> {
+): Promise<ObservedService> {
   const leader = seen.members.find(
     ({ node, answer }) =>
       answer.kind === 'answered' && (description.leader === undefined || answer.leader === node),
@@ -106,7 +106,7 @@ function discoveryOf(description: Description): Omit<AdoptionSupport, 'health'> 
   };
 }
 
-async function healthOf(context: QueryContext, connection: ClusterConnection): Promise<ClusterHealth> {
+async function observeHealth(context: QueryContext, connection: ClusterConnection): Promise<ClusterHealth> {
   const { description } = context;
   const { nodes } = connection;
   const secrets = await connection.secrets();

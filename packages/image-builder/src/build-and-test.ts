@@ -10,7 +10,7 @@ import { provision, type Provisioning } from './steps/provision.js';
 import { publish } from './steps/publish.js';
 import { upload } from './steps/upload.js';
 import type { BuildRun } from './build/run.js';
-import { step } from './build/step.js';
+import { runStep } from './build/step.js';
 
 /** The built image and the tests that it passed. In test mode the image is removed before the build returns. */
 export interface BuiltImage {
@@ -25,19 +25,19 @@ export async function buildAndTest(run: BuildRun): Promise<BuiltImage> {
   const work: Provisioning = { ...context, loaded, sources, environment: settings.environment };
   // Validate the proxy and CA settings before launching an instance.
   networkVariables(work);
-  const access = await step(context, 'open access', () => prepareAccess(run));
-  const built = await provisioned(run, access, work);
-  await step(context, 'stop build instance', (tell) => stop(run, built.instanceId, tell));
-  const imageId = await step(context, 'create image', (tell) => capture(run, built.instanceId, tell));
+  const access = await runStep(context, 'open access', () => prepareAccess(run));
+  const built = await provisionInstance(run, access, work);
+  await runStep(context, 'stop build instance', (tell) => stop(run, built.instanceId, tell));
+  const imageId = await runStep(context, 'create image', (tell) => capture(run, built.instanceId, tell));
   const booted = await bootTest(run, access, { imageId, hostKeys: built.hostKeys, work });
   if (settings.mode !== 'test') {
-    await step(context, 'publish', () => publish(run, imageId));
+    await runStep(context, 'publish', () => publish(run, imageId));
     run.undo.release(`image ${imageId}`);
   }
   return { imageId, tests: [...built.cleaned, ...booted] };
 }
 
-async function provisioned(
+async function provisionInstance(
   run: BuildRun,
   access: Access,
   work: Provisioning,
@@ -48,12 +48,12 @@ async function provisioned(
     userData: '',
   });
   const machine = sshMachine(instance.session);
-  await step(work, 'wait for the first boot to end', () => prepareApt(machine, work));
-  await step(work, 'upload', async () => {
+  await runStep(work, 'wait for the first boot to end', () => prepareApt(machine, work));
+  await runStep(work, 'upload', async () => {
     await makeRoom(machine, work);
     await upload(machine, work);
   });
   await provision(machine, work);
-  const cleaned = await step(work, 'clean', () => clean(machine, work));
+  const cleaned = await runStep(work, 'clean', () => clean(machine, work));
   return { instanceId: instance.instanceId, hostKeys: instance.hostKeys, cleaned };
 }

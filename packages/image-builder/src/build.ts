@@ -1,7 +1,7 @@
 import type { EndpointGone } from '@moult/aws/internal';
 import { listImages, type CatalogueImage } from './catalogue/images.js';
 import { makeNewest } from './catalogue/make-newest.js';
-import { firstEncryptedWith } from './catalogue/sharing.js';
+import { findFirstEncryptedWith } from './catalogue/sharing.js';
 import { contentDigest } from './definition/digest.js';
 import type { LoadedDefinition } from './definition/load.js';
 import { obtainAll } from './steps/obtain-all.js';
@@ -20,7 +20,7 @@ import type { BuildResult } from './build/result.js';
 import type { BaseImage, BuildRun } from './build/run.js';
 import { buildLifetimeMs, type BuildSettings } from './build/settings.js';
 import { stamp } from './build/stamp.js';
-import { step } from './build/step.js';
+import { runStep } from './build/step.js';
 import { UndoStack } from './build/undo-stack.js';
 
 /**
@@ -54,14 +54,16 @@ async function buildOrFind(loaded: LoadedDefinition, given: BuildSettings): Prom
     ),
     tags: settings.tags,
   };
-  const base = await step(context, 'find base', (tell) =>
+  const base = await runStep(context, 'find base', (tell) =>
     retryWhileStarting(() => findBase(settings.ec2, definition, settings), { signal: settings.signal, tell }),
   );
-  const sources = await step(context, 'obtain sources', (tell) => obtainAll(loaded, settings, { tell, log }));
+  const sources = await runStep(context, 'obtain sources', (tell) =>
+    obtainAll(loaded, settings, { tell, log }),
+  );
   // Called only for validation: it throws, before any resource is created, if the list of sources is too long for an EC2 tag.
   sourcesTag(definition, sources);
   const world = { build: name, here: settings.owner, now: settings.now() };
-  await step(context, 'remove leftovers', () => sweep(settings.ec2, world, context));
+  await runStep(context, 'remove leftovers', () => sweep(settings.ec2, world, context));
   const digest = contentDigest(loaded, {
     base,
     sources: sources.map(({ variant }) => variant),
@@ -77,8 +79,8 @@ async function buildOrFind(loaded: LoadedDefinition, given: BuildSettings): Prom
     log: log.path,
   });
   if (settings.mode === 'publish') {
-    const known = await step(context, 'look for an unchanged image', () =>
-      unchanged(settings, definition, digest),
+    const known = await runStep(context, 'look for an unchanged image', () =>
+      findUnchangedImage(settings, definition, digest),
     );
     if (known !== undefined) {
       return finish({ outcome: 'found', imageId: known.imageId, status: known.status, tests: [] });
@@ -90,7 +92,7 @@ async function buildOrFind(loaded: LoadedDefinition, given: BuildSettings): Prom
 }
 
 /** Finds an existing image that was built from the same inputs (same digest), and marks it as the newest so that upgrades select it. */
-async function unchanged(
+async function findUnchangedImage(
   { ec2, now, watch, kmsKey }: BuildSettings,
   { name, version }: Pick<LoadedDefinition['definition'], 'name' | 'version'>,
   digest: string,
@@ -99,7 +101,7 @@ async function unchanged(
     ({ status, state }) => (status === 'tested' || status === 'released') && state === 'available',
   );
   const same = usable.filter((image) => image.digest === digest);
-  const known = kmsKey === undefined ? same[0] : await firstEncryptedWith(ec2, same, kmsKey);
+  const known = kmsKey === undefined ? same[0] : await findFirstEncryptedWith(ec2, same, kmsKey);
   if (known === undefined) return undefined;
   if ((await makeNewest(ec2, known, { among: usable, now: now() })) === 'made')
     watch({ kind: 'note', text: `${known.imageId} is unchanged; upgrades will select it again` });

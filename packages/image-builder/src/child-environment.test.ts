@@ -3,9 +3,9 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { docker } from './docker/docker.js';
+import { runDocker } from './docker/docker.js';
 import { flatten } from './docker/flatten.js';
-import { debianMirror } from './sources/debian-mirror.js';
+import { findDebianMirror } from './sources/debian-mirror.js';
 
 let folder: string;
 beforeEach(async () => {
@@ -43,10 +43,10 @@ const seenBy = async (word: string): Promise<readonly string[]> =>
   (await readFile(join(folder, word), 'utf8')).split('\n').map((line) => line.split('=')[0] ?? '');
 
 test.each([
-  ['ps', 'DOCKER_CONTEXT', () => docker(['ps'], { deadlineSeconds: 20 })],
+  ['ps', 'DOCKER_CONTEXT', () => runDocker(['ps'], { deadlineSeconds: 20 })],
   ['export', 'DOCKER_CONTEXT', () => flatten('c0ffee', { tag: 'made', command: [] })],
   ['import', 'DOCKER_CONTEXT', () => flatten('c0ffee', { tag: 'made', command: [] })],
-  ['indextargets', 'APT_CONFIG', () => debianMirror({})],
+  ['indextargets', 'APT_CONFIG', () => findDebianMirror({})],
 ])('%s gets the variables it needs, including %s, and no unrelated ones', async (word, needed, start) => {
   await start();
   const names = await seenBy(word);
@@ -56,6 +56,6 @@ test.each([
 
 test('MOULT_PASS_VARIABLES passes additional variables', async () => {
   vi.stubEnv('MOULT_PASS_VARIABLES', 'GITHUB_TOKEN');
-  await docker(['ps'], { deadlineSeconds: 20 });
+  await runDocker(['ps'], { deadlineSeconds: 20 });
   expect(await seenBy('ps')).toContain('GITHUB_TOKEN');
 });

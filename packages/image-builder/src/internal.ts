@@ -6,7 +6,7 @@ export type { BuildSettings } from './build/settings.js';
 export { buildFeatureTags, tagKeys, tagRecord, tags as tagList } from './build/tags.js';
 export { stepsAsWaits, Waits, type Wait } from './build/waits.js';
 export { changeStatus, listImages } from './catalogue/images.js';
-export { imagesInUse } from './catalogue/images-in-use.js';
+export { listImagesInUse } from './catalogue/images-in-use.js';
 export { removeImage } from './catalogue/remove-image.js';
 export { describeImage, shareImage, snapshotIds } from './catalogue/sharing.js';
 export { directories as buildDirectories } from './cli/options.js';
@@ -18,7 +18,7 @@ export type { ImageDefinition } from './definition/definition.js';
 export { definitionDigest } from './definition/digest.js';
 export { type Folders, recipeFolder } from './definition/folders.js';
 export { checkDefinition, type LoadedDefinition } from './definition/load.js';
-export { scriptDefinition } from './definition/script-definition.js';
+export { createScriptDefinition } from './definition/script-definition.js';
 export { withServiceVersion } from './definition/service-version.js';
 export type {
   ArchivePackage,

@@ -1,4 +1,4 @@
 #!/usr/bin/env node
-import { program } from './cli/program.js';
+import { runProgram } from './cli/program.js';
 
-process.exitCode = await program(process.argv.slice(2), process.env);
+process.exitCode = await runProgram(process.argv.slice(2), process.env);

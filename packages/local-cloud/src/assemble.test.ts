@@ -14,7 +14,7 @@ async function lags(options: StartOptions, waitMs: number): Promise<(number | un
   const seen = new Map<string, number>();
   for (let waited = 0; waited <= waitMs; waited += stepMs) {
     for (const { id } of volumes.all())
-      if (volumes.seen(id) !== undefined && !seen.has(id)) seen.set(id, waited);
+      if (volumes.findVisible(id) !== undefined && !seen.has(id)) seen.set(id, waited);
     await clock.advance(stepMs);
   }
   return volumes.all().map(({ id }) => seen.get(id));

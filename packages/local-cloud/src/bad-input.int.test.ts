@@ -200,7 +200,7 @@ const whole: Readonly<Record<string, Readonly<Record<string, string>>>> = {
 };
 
 /** Creates the resources that the valid requests refer to, and returns their ids by placeholder. */
-async function grounds(): Promise<ReadonlyMap<string, string>> {
+async function createReferencedResources(): Promise<ReadonlyMap<string, string>> {
   const found = async (action: string, member: string, parameters: Record<string, string> = {}) =>
     new RegExp(`<${member}>([^<]*)</${member}>`).exec((await call(action, parameters)).text)?.[1] ?? '';
   const template = { LaunchTemplateName: 't', 'LaunchTemplateData.InstanceType': 't3.micro' };
@@ -225,8 +225,8 @@ test(
   'a valid request with one corrupted parameter either succeeds or gets a named error',
   { timeout: 300_000 },
   async () => {
-    const ground = await grounds();
-    expect([...ground.values()]).not.toContain('');
+    const context = await createReferencedResources();
+    expect([...context.values()]).not.toContain('');
     const spoilt = constantFrom(...Object.keys(whole)).chain((action) =>
       dictionary(constantFrom(...Object.keys(whole[action] ?? {})), constantOr(values), {
         maxKeys: 2,
@@ -235,7 +235,7 @@ test(
     );
     await assert(
       asyncProperty(spoilt, async ({ action, parameters }) => {
-        const named = Object.entries(parameters).map(([name, value]) => [name, ground.get(value) ?? value]);
+        const named = Object.entries(parameters).map(([name, value]) => [name, context.get(value) ?? value]);
         const { status, code } = await call(action, Object.fromEntries(named) as Record<string, string>);
         expect(status, `${action} ${JSON.stringify(parameters).slice(0, 400)} -> ${code}`).toBeLessThan(500);
       }),

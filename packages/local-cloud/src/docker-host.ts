@@ -4,7 +4,7 @@ import { imdsOnBridge } from './imds/imds-service.js';
 import type { FactsBySource, RoleCredentials } from './imds-facts.js';
 import { createCertificates } from './machines/endpoint-certificate.js';
 import { endpointProxy } from './machines/endpoint-proxy.js';
-import { engineFacts, openEngine } from './machines/engine.js';
+import { readEngineFacts, openEngine } from './machines/engine.js';
 import type { HostContext } from './machines/host-context.js';
 import { createImageStore } from './machines/image-store.js';
 import { createMachineControl } from './machines/machine-control.js';
@@ -49,7 +49,7 @@ export async function createDockerHost(options: DockerHostOptions): Promise<Mach
   // Use a subdirectory, because it is removed recursively and must contain none of the caller's files.
   const stateDir = join(options.stateDir, 'host');
   const engine = openEngine();
-  const facts = await engineFacts(engine);
+  const facts = await readEngineFacts(engine);
   const enforcement = await probeEnforcement();
   await register(registryDir, cloudId, stateDir);
   try {
@@ -69,12 +69,12 @@ export async function createDockerHost(options: DockerHostOptions): Promise<Mach
   }
 }
 
-type Ground = Pick<HostContext, 'engine' | 'engineFacts' | 'cloudId' | 'stateDir'> & {
+type HostEnvironment = Pick<HostContext, 'engine' | 'engineFacts' | 'cloudId' | 'stateDir'> & {
   readonly enforcement: Enforcement;
   readonly registryDir: string;
 };
 
-async function assemble(options: DockerHostOptions, given: Ground): Promise<MachineHost> {
+async function assemble(options: DockerHostOptions, given: HostEnvironment): Promise<MachineHost> {
   const { engine, cloudId, registryDir } = given;
   const { endpointPort, region } = options;
   const has = (vpcId: string, address: string) => options.facts(vpcId, address) !== undefined;

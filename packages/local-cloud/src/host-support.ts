@@ -1,6 +1,6 @@
 import { missing, type Finding } from './doctor/finding.js';
-import { engineFacts, openEngine } from './machines/engine.js';
-import { typedCommand } from './typed-command.js';
+import { readEngineFacts, openEngine } from './machines/engine.js';
+import { formatCommand } from './format-command.js';
 
 const alternatives =
   'rehearse in the workflow that "moult init --ci github" writes, or on AWS with "moult rehearse --cloud aws"';
@@ -17,7 +17,7 @@ export async function findUnsupportedHost(): Promise<Finding | undefined> {
     );
   }
   // An unreachable engine is reported later, because this user may only lack the permission to query it.
-  const engine = await engineFacts(openEngine()).catch(() => undefined);
+  const engine = await readEngineFacts(openEngine()).catch(() => undefined);
   if (engine?.mode === 'rootless') {
     return missing(
       'engine',
@@ -41,5 +41,5 @@ export async function requireSupportedHost(): Promise<void> {
   if (unsupported?.verdict === 'missing')
     throw new Error(`${unsupported.says} Instead, ${unsupported.type}.`);
   if (process.getuid?.() !== 0)
-    throw new Error(`Machines need root on Linux. "${typedCommand('doctor', process.env)}" says more.`);
+    throw new Error(`Machines need root on Linux. "${formatCommand('doctor', process.env)}" says more.`);
 }

@@ -21,9 +21,9 @@ const { boot, attach, staleness } = latencyProfiles.ec2;
 const pollMs = 100;
 
 /** Polls until `look` returns the wanted value, and returns the elapsed milliseconds. */
-async function until(look: () => Promise<string | undefined>, wanted: string): Promise<number> {
+async function until(observe: () => Promise<string | undefined>, wanted: string): Promise<number> {
   const started = performance.now();
-  while ((await look().catch(() => undefined)) !== wanted) {
+  while ((await observe().catch(() => undefined)) !== wanted) {
     if (performance.now() - started > 60_000) throw new Error(`${wanted} was not seen within a minute`);
     await sleep(pollMs);
   }

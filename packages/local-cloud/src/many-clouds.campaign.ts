@@ -12,7 +12,7 @@ import {
 } from '@aws-sdk/client-ec2';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
-import { sshBanner } from './bench/measure.js';
+import { waitForSshBanner } from './bench/measure.js';
 import { main } from './cli/testing/commands.js';
 import { LocalCloud } from './cloud.js';
 
@@ -105,7 +105,7 @@ async function populate(cloud: AnyCloud, second: number, count: number): Promise
     }),
   );
   const addresses = Instances.map(({ PrivateIpAddress }) => PrivateIpAddress ?? '');
-  await Promise.all(addresses.map((address) => sshBanner(address)));
+  await Promise.all(addresses.map((address) => waitForSshBanner(address)));
   return addresses;
 }
 

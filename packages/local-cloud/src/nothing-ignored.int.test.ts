@@ -16,26 +16,26 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { codeOf, startFaultyCloud, type FaultyCloud } from './faults/testing/faulty-cloud.js';
 
 // Every request parameter must take effect or be refused. A silently ignored one would only be noticed on AWS.
-let ground: FaultyCloud;
+let fixture: FaultyCloud;
 let ec2: EC2Client;
 let instanceId: string;
 let subnetId: string | undefined;
 /** The snapshot of an image's root volume. */
 let snapshotId: string;
 beforeAll(async () => {
-  ground = await startFaultyCloud();
-  ({ ec2 } = ground);
-  instanceId = await ground.launch();
+  fixture = await startFaultyCloud();
+  ({ ec2 } = fixture);
+  instanceId = await fixture.launch();
   await ec2.send(new StopInstancesCommand({ InstanceIds: [instanceId] }));
-  await ground.cloud.idle();
+  await fixture.cloud.idle();
   const { Reservations } = await ec2.send(new DescribeInstancesCommand({ InstanceIds: [instanceId] }));
   subnetId = Reservations?.[0]?.Instances?.[0]?.SubnetId;
   const { ImageId = '' } = await ec2.send(new CreateImageCommand({ InstanceId: instanceId, Name: 'kept' }));
-  await ground.cloud.idle();
+  await fixture.cloud.idle();
   const { Images } = await ec2.send(new DescribeImagesCommand({ ImageIds: [ImageId] }));
   snapshotId = Images?.[0]?.BlockDeviceMappings?.[0]?.Ebs?.SnapshotId ?? '';
 });
-afterAll(() => ground[Symbol.asyncDispose]());
+afterAll(() => fixture[Symbol.asyncDispose]());
 
 test('an unknown filter or page token for volume modifications is refused, even if there are none', async () => {
   const modifications = (input: object) => codeOf(ec2.send(new DescribeVolumesModificationsCommand(input)));
@@ -91,7 +91,7 @@ test('device settings that an image would not keep are refused', async () => {
 
 test('an interface that should outlive its instance is refused, at the launch and later', async () => {
   const interfaces = [{ DeviceIndex: 0, SubnetId: subnetId, DeleteOnTermination: false }];
-  const launch = ground.launching({ SubnetId: undefined, NetworkInterfaces: interfaces });
+  const launch = fixture.launching({ SubnetId: undefined, NetworkInterfaces: interfaces });
   expect(await codeOf(ec2.send(launch))).toBe('UnsupportedOperation');
   const { NetworkInterfaces } = await ec2.send(
     new DescribeNetworkInterfacesCommand({

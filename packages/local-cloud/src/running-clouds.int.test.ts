@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { DescribeVpcsCommand, EC2Client } from '@aws-sdk/client-ec2';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { LocalCloud } from './cloud.js';
-import { announce, runningClouds } from './running-clouds.js';
+import { announce, listRunningClouds } from './running-clouds.js';
 import { createMemoryHost } from './machines/memory-host.js';
 
 let registryDir: string;
@@ -26,7 +26,7 @@ const start = () =>
 test('a running cloud is recorded in a file private to its user, with everything needed to connect', async () => {
   const before = new Date().toISOString();
   const cloud = await start();
-  const [found, ...others] = await runningClouds({ registryDir });
+  const [found, ...others] = await listRunningClouds({ registryDir });
   expect(others).toEqual([]);
   const { cloudId, endpoint, region, credentials } = cloud;
   expect(found).toEqual({
@@ -46,12 +46,12 @@ test('a running cloud is recorded in a file private to its user, with everything
   });
   expect((await client.send(new DescribeVpcsCommand({}))).$metadata.httpStatusCode).toBe(200);
   await cloud[Symbol.asyncDispose]();
-  expect(await runningClouds({ registryDir })).toEqual([]);
+  expect(await listRunningClouds({ registryDir })).toEqual([]);
 });
 
 test('two clouds are found, the older one first', async () => {
   const clouds = [await start(), await start()];
-  expect((await runningClouds({ registryDir })).map(({ cloudId }) => cloudId)).toEqual(
+  expect((await listRunningClouds({ registryDir })).map(({ cloudId }) => cloudId)).toEqual(
     clouds.map(({ cloudId }) => cloudId),
   );
   for (const cloud of clouds) await cloud[Symbol.asyncDispose]();
@@ -71,10 +71,10 @@ test('a cloud whose owner was killed is not listed, and the next cloud clears it
   const fields = (await readFile(`/proc/${String(other.pid)}/stat`, 'utf8')).split(' ');
   const record = JSON.parse(await readFile(file, 'utf8')) as object;
   await writeFile(file, JSON.stringify({ ...record, pid: other.pid, startTime: fields[21] }));
-  expect(await runningClouds({ registryDir })).toMatchObject([{ cloudId: 'orphan', pid: other.pid }]);
+  expect(await listRunningClouds({ registryDir })).toMatchObject([{ cloudId: 'orphan', pid: other.pid }]);
   other.kill('SIGKILL');
   await once(other, 'exit');
-  expect(await runningClouds({ registryDir })).toEqual([]);
+  expect(await listRunningClouds({ registryDir })).toEqual([]);
   const cloud = await start();
   expect(await readdir(join(registryDir, 'running'))).toEqual([`${cloud.cloudId}.json`]);
   await cloud[Symbol.asyncDispose]();
@@ -83,6 +83,6 @@ test('a cloud whose owner was killed is not listed, and the next cloud clears it
 test('invalid records are skipped', async () => {
   const cloud = await start();
   await writeFile(join(registryDir, 'running', 'half.json'), '{"cloudId":');
-  expect(await runningClouds({ registryDir })).toHaveLength(1);
+  expect(await listRunningClouds({ registryDir })).toHaveLength(1);
   await cloud[Symbol.asyncDispose]();
 });

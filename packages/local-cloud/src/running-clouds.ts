@@ -2,7 +2,12 @@ import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promise
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { AccessKey } from './endpoint/keys.js';
-import { alive, defaultRegistryDir, thisProcess, type ProcessIdentity } from './machines/registry.js';
+import {
+  isAlive,
+  defaultRegistryDir,
+  identifyThisProcess,
+  type ProcessIdentity,
+} from './machines/registry.js';
 
 /** The connection details of a cloud on this host, which other processes of the same user can discover. */
 export interface RunningCloud {
@@ -38,7 +43,7 @@ const schema: z.ZodType<Announcement> = z.object({
  * Lists the running clouds, oldest first. Records have mode 0600, because a cloud's key can start containers, so only the user who started
  * a cloud finds it. `registryDir` is as in {@link StartOptions}.
  */
-export async function runningClouds(
+export async function listRunningClouds(
   options: { readonly registryDir?: string } = {},
 ): Promise<readonly RunningCloud[]> {
   const directory = directoryOf(options.registryDir ?? defaultRegistryDir);
@@ -60,7 +65,7 @@ async function readRunning(file: string): Promise<RunningCloud | undefined> {
   const announcement = parse(await readFile(file, 'utf8').catch(() => ''));
   if (announcement === undefined) return undefined;
   const { startTime, bootId, ...cloud } = announcement;
-  return (await alive({ pid: cloud.pid, startTime, bootId })) ? cloud : undefined;
+  return (await isAlive({ pid: cloud.pid, startTime, bootId })) ? cloud : undefined;
 }
 
 function parse(text: string): Announcement | undefined {
@@ -83,7 +88,7 @@ export async function announce(
   const announcement: Announcement = {
     ...cloud,
     since: new Date().toISOString(),
-    ...(await thisProcess()),
+    ...(await identifyThisProcess()),
   };
   const whole = join(directory, `.${cloud.cloudId}.partial`);
   await writeFile(whole, JSON.stringify(announcement), { mode: 0o600 });
@@ -101,7 +106,7 @@ export async function withdrawDead(registryDir: string): Promise<void> {
   for (const name of await readdir(directory).catch(() => [])) {
     const file = join(directory, name);
     const announcement = parse(await readFile(file, 'utf8').catch(() => ''));
-    if (announcement !== undefined && !(await alive(announcement))) await rm(file, { force: true });
+    if (announcement !== undefined && !(await isAlive(announcement))) await rm(file, { force: true });
   }
 }
 

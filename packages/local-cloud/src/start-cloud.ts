@@ -17,13 +17,13 @@ import { peerImagesPath } from './image-store/peer-images.js';
 import { listen, type Endpoint } from './endpoint/server.js';
 import { admitMembersOfDefaultVpc } from './firewall/default-group.js';
 import { factsBySource } from './imds-view.js';
-import { machineExited } from './lifecycle/exited.js';
+import { handleMachineExit } from './lifecycle/exited.js';
 import { applyLink, effectiveLink } from './operator-link.js';
 import { MachineFaults } from './machine-faults/machine-faults.js';
 import { createDockerHost } from './docker-host.js';
 import type { Software } from './machines/port.js';
 import { probeEnforcement } from './machines/traffic-self-test.js';
-import { sharedAccount } from './endpoint/shared-account.js';
+import { openSharedAccount } from './endpoint/shared-account.js';
 import { MotoClient, type SharedAccount } from './moto/client.js';
 import { requireSupportedHost } from './host-support.js';
 import { startMoto } from './moto/process.js';
@@ -113,7 +113,7 @@ async function startControlPlane(
   const endpoint = await listen(settings.port);
   teardown.add(() => endpoint[Symbol.asyncDispose]());
   const keys = new KeyRing();
-  const account = await sharedAccount(settings.accountOf);
+  const account = await openSharedAccount(settings.accountOf);
   const credentials = settings.accountOf?.credentials ?? keys.issueRoot();
   keys.admit(credentials.accessKeyId, 'root');
   // Start the firewall self-test now, so that it runs in parallel with moto's startup. The host awaits its result later.
@@ -147,7 +147,7 @@ async function startMachines(
   const context = assemble(settings, { moto, host, roleKeys: roles, faults });
   late.context = context;
   teardown.add(() => context.work.stop());
-  const unsubscribe = host.machines.onExit((instanceId) => machineExited(context, instanceId));
+  const unsubscribe = host.machines.onExit((instanceId) => handleMachineExit(context, instanceId));
   teardown.add(() => {
     unsubscribe();
     return Promise.resolve();

@@ -11,13 +11,13 @@ import { instanceConfiguration } from './testing/terraform-instance-configuratio
 import { openTerraform } from './testing/terraform.js';
 
 /** A cloud and a Terraform working directory that targets it. */
-interface Ground extends AsyncDisposable {
+interface Fixture extends AsyncDisposable {
   readonly cloud: LocalCloud;
   /** Runs a command, which must succeed. */
   readonly done: (...args: string[]) => Promise<void>;
 }
 
-async function groundOn(host: StartOptions['host']): Promise<Ground> {
+async function createFixture(host: StartOptions['host']): Promise<Fixture> {
   const registryDir = await mkdtemp(join(tmpdir(), 'local-cloud-terraform-'));
   const cloud = await LocalCloud.start({ registryDir, seed: 4, ...(host === undefined ? {} : { host }) });
   const terraform = await openTerraform(cloud, instanceConfiguration(cloud));
@@ -38,7 +38,7 @@ async function groundOn(host: StartOptions['host']): Promise<Ground> {
 const variables = (name: string, image: string) => ['-var', `name=${name}`, '-var', `image=${image}`];
 
 /** Applies the configuration and checks that the next plan is empty. */
-async function applied({ cloud, done }: Ground, name: string, image: string): Promise<MachineSummary> {
+async function applied({ cloud, done }: Fixture, name: string, image: string): Promise<MachineSummary> {
   await done('apply', '-auto-approve', '-input=false', ...variables(name, image));
   await done('plan', '-detailed-exitcode', '-input=false', ...variables(name, image));
   const [machine, ...others] = cloud.machines();
@@ -54,18 +54,18 @@ test.each([
   'Terraform makes an instance with its volume, changes it in place, replaces it at the same address, and destroys it: %s',
   { timeout: 900_000 },
   async (what, host) => {
-    await using ground = await groundOn(host);
-    const { cloud, done } = ground;
+    await using fixture = await createFixture(host);
+    const { cloud, done } = fixture;
     const began = performance.now();
     await done('init', '-input=false');
-    const made = await applied(ground, 'first', olderBaseImageId);
+    const made = await applied(fixture, 'first', olderBaseImageId);
     expect(made).toMatchObject({ name: 'first', state: 'running', privateIps: ['10.0.0.10'] });
     expect(made.volumes).toHaveLength(1);
 
-    const renamed = await applied(ground, 'second', olderBaseImageId);
+    const renamed = await applied(fixture, 'second', olderBaseImageId);
     expect(renamed).toMatchObject({ instanceId: made.instanceId, name: 'second' });
 
-    const replaced = await applied(ground, 'second', baseImageId);
+    const replaced = await applied(fixture, 'second', baseImageId);
     expect(replaced.instanceId).not.toBe(made.instanceId);
     expect(replaced).toMatchObject({
       imageId: baseImageId,

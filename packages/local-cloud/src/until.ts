@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /** Polls every `everyMs` milliseconds until the probe returns a value. Returns undefined after `withinMs`. */
-export async function until<T>(
+export async function pollUntil<T>(
   probe: () => Promise<T | undefined>,
   limits: { readonly everyMs: number; readonly withinMs: number },
 ): Promise<T | undefined> {

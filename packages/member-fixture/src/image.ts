@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { GenericContainer, getContainerRuntimeClient } from 'testcontainers';
-import { fetchPackages, packageTar, type PinnedPackage } from './packages.js';
+import { fetchPackages, extractPackageTar, type PinnedPackage } from './packages.js';
 
 /** A container image built from Debian packages alone. It needs no registry, not even for a base image. */
 export interface FixtureImage {
@@ -18,7 +18,7 @@ const kept = join(import.meta.dirname, '../../../.moult');
 const found = new Map<string, Promise<string>>();
 
 /** Returns the image's tag, and builds the image if Docker does not have it. Concurrent calls share one build. */
-export function fixtureImage(image: FixtureImage): Promise<string> {
+export function ensureFixtureImage(image: FixtureImage): Promise<string> {
   const digest = createHash('sha256').update(JSON.stringify(image)).digest('hex').slice(0, 12);
   const tag = `${image.name}:${digest}`;
   const known = found.get(tag) ?? findOrBuild(image, tag);
@@ -41,7 +41,7 @@ async function build({ name, packages, program }: FixtureImage, tag: string): Pr
   try {
     const paths = await fetchPackages(packages, join(kept, name));
     const parts: string[] = [];
-    for (const [at, archive] of (await Promise.all(paths.map(packageTar))).entries()) {
+    for (const [at, archive] of (await Promise.all(paths.map(extractPackageTar))).entries()) {
       const part = `part-${String(at)}.tar`;
       await writeFile(join(context, part), archive);
       parts.push(part);

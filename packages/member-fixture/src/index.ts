@@ -1,9 +1,9 @@
-export { type FixtureImage, fixtureImage } from './image.js';
+export { type FixtureImage, ensureFixtureImage } from './image.js';
 export type { PinnedPackage } from './packages.js';
 export { Leftovers, removeVolume } from './leftovers.js';
 export { MemberContainer } from './member-container.js';
 export { removeMembers, startMembers } from './member-group.js';
 export { freeNetwork } from './free-network.js';
-export { until } from './until.js';
+export { pollUntil } from './until.js';
 export { type Ended, RunningCommand, runToEnd } from './running-command.js';
-export { Ways } from './ways.js';
+export { FaultyRoutes } from './faulty-routes.js';

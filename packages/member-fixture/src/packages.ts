@@ -35,7 +35,7 @@ export async function fetchPackages(
 }
 
 /** The files inside a package, as a tar archive. */
-export async function packageTar(path: string): Promise<Buffer> {
+export async function extractPackageTar(path: string): Promise<Buffer> {
   const { stdout } = await run('dpkg-deb', ['--fsys-tarfile', path], {
     encoding: 'buffer',
     maxBuffer: 512 * 1024 * 1024,

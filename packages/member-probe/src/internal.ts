@@ -1,16 +1,22 @@
 export { type Address, type AddressRead, printAddress } from './transport/address.js';
-export { clientCache, memberRoute, passwordLogin, secretOf, tlsRoute } from './client/access.js';
+export {
+  clientCache,
+  resolveMemberRoute,
+  readPasswordLogin,
+  readSecret,
+  resolveTlsRoute,
+} from './client/access.js';
 export { quoteForShell, runOnNode } from './client/run-on-node.js';
 export { tryLogin } from './client/try-login.js';
 export { MemberSession } from './client/session.js';
 export { type Dial, open, type Tls, type ConnectionOptions } from './transport/dial.js';
 export { type HttpTransportOptions, connectionOptions } from './transport/http-transport.js';
 export type { Transport, TransportAnswer, TransportRequest } from './transport/transport.js';
-export { type Asked, type Heard, reasonOf, type Silence, silenceOf } from './ask/errors.js';
+export { type MemberRequest, type Heard, reasonOf, type Silence, silenceOf } from './ask/errors.js';
 export { linkedSignal } from './ask/linked-signal.js';
 export { downloadOptions, watchDownload } from './ask/within-deadline.js';
 export { memberDeadlineMs, travelMs } from './ask/member-deadline.js';
-export { untilAborted } from './ask/until-aborted.js';
+export { awaitUnlessAborted } from './ask/until-aborted.js';
 export { maxAnswerBytes, maxRefusalBytes } from './ask/answer.js';
 export { goDurationMs } from './ask/duration.js';
 export { type ByteSink, receiveSnapshot, type SnapshotReceived } from './ask/receive-snapshot.js';
@@ -50,11 +56,11 @@ export {
 export { compareVersions, type Version } from './version/version.js';
 export type { DriverContext, DriverOptions } from './driver/options.js';
 export { findLeader, type LeaderFound } from './driver/find-leader.js';
-export { atLeader, type Limits } from './driver/at-leader.js';
+export { runAtLeader, type Limits } from './driver/at-leader.js';
 export { leaseEnded, outcomeOfError } from './driver/outcome.js';
 export type { Bad, ProbeArguments, WritingClient } from './cli/probe.js';
 export { type Writes, WriteTrial } from './cli/writes.js';
 export { readPassword, readTls, tlsOptions } from './cli/access-options.js';
 export { bad, readOptionFile } from './cli/settings.js';
-export { asProcess } from './cli/as-process.js';
+export { runAsProcess } from './cli/as-process.js';
 export type { ProgramContext } from './cli/program-context.js';

@@ -35,16 +35,16 @@ export function listCompletions(
 }
 
 function completeArguments(
-  typed: readonly string[],
+  commandLine: readonly string[],
   current: string,
   ask: (...args: string[]) => string,
 ): readonly string[] {
-  const [name = '', second = ''] = typed;
+  const [name = '', second = ''] = commandLine;
   const listed = (key: 'cluster' | 'environment'): readonly string[] =>
     (JSON.parse(ask('list', '--json') || '[]') as readonly Record<typeof key, string>[]).map(
       (one) => one[key],
     );
-  if (typed.at(-1) === '--cluster') return listed('cluster');
+  if (commandLine.at(-1) === '--cluster') return listed('cluster');
   const top = ask(name, '--help');
   const subcommands = parseSubcommands(top);
   if (current.startsWith('-'))
@@ -52,7 +52,7 @@ function completeArguments(
       subcommands.includes(second) ? ask(name, second, '--help') : top,
       /^ {2}(?:-\w, )?(--[\w-]+)/gm,
     );
-  if (typed.length > 1) return [];
+  if (commandLine.length > 1) return [];
   if (/^Usage: .*[<[]environment[>\]]/.test(top)) return listed('environment');
   // A long list continues on lines with a deeper indentation.
   return /^ {2}\w+ +one of (.*(?:\n {3,}.*)*)/m.exec(top)?.[1]?.split(/,\s+/) ?? subcommands;

@@ -5,18 +5,18 @@ export { sshRoute, type SshRouteRequest } from './account/ssh-route.js';
 export { adopt, checkBeforeMove } from './adopted/adopt.js';
 export { hintsFor } from './adopted/adopted-command-hints.js';
 export { checkImage } from './adopted/check-image.js';
-export { imageFor } from './adopted/choose-image.js';
+export { chooseAdoptedImage } from './adopted/choose-image.js';
 export { type Account, withAccount } from './adopted/cluster/account.js';
 export type { AdoptedCluster } from './adopted/cluster/record.js';
 export { withSavedRoute } from './adopted/cluster/saved-route.js';
-export { adoptableService, type ServiceEntry } from './adopted/cluster/services.js';
-export { adoptedCluster, releaseAdopted } from './adopted/commands.js';
+export { loadAdoptableService, type ServiceEntry } from './adopted/cluster/services.js';
+export { readAdoptedCluster, releaseAdopted } from './adopted/commands.js';
 export { connectAdopted } from './adopted/connect-adopted.js';
 export { runRecordsOf } from './adopted/managed-adopted.js';
 export { moveRootData } from './adopted/move-root-data.js';
-export { policyFor } from './adopted/policy-for.js';
+export { buildAdoptedPolicy } from './adopted/policy-for.js';
 export { surveyCluster } from './adopted/survey/survey-cluster.js';
-export { readTerraformState, type TerraformSeen } from './adopted/survey/terraform-state.js';
+export { readTerraformState, type TerraformInstances } from './adopted/survey/terraform-state.js';
 export type { Config } from './config/config.js';
 export { ConfigUnreadable } from './config/load.js';
 export { mergeConfig } from './config/merge.js';
@@ -28,13 +28,13 @@ export { readTextFile } from './program/read-text-file.js';
 export { findingLines } from './adopted/survey/finding.js';
 export { printJson, say } from './program/say.js';
 export { type AccessOptions, accessRequest, readPolicyFile } from './provisioned/commands/access-request.js';
-export { access } from './provisioned/commands/access.js';
+export { manageAccess } from './provisioned/commands/access.js';
 export { listClusterResources, resourceLines } from './provisioned/commands/cluster-resources.js';
 export { connect } from './provisioned/commands/connect.js';
 export { destroy } from './provisioned/commands/destroy.js';
 export { readReleaseStatus as status } from './cluster/release-status.js';
-export { outputs } from './provisioned/commands/outputs.js';
-export { policy } from './provisioned/commands/policy.js';
+export { printOutputs } from './provisioned/commands/outputs.js';
+export { printPolicy } from './provisioned/commands/policy.js';
 export { policyToPrint } from './program/policy-parts.js';
 export { preflight } from './provisioned/commands/preflight.js';
 export { removeEnvironment } from './provisioned/commands/remove-environment.js';
@@ -45,7 +45,7 @@ export { type ClusterSession, recordsOf } from './provisioned/session/cluster-se
 export { abandonRestore } from './backup/abandon-restore.js';
 export { restore } from './backup/restore.js';
 export { renewCertificates } from './provisioned/commands/renew-certificates.js';
-export { setup } from './provisioned/commands/setup.js';
+export { setUpAccount } from './provisioned/commands/setup.js';
 export { sweepAll } from './provisioned/commands/sweep.js';
 export { testCreate } from './provisioned/commands/test-create.js';
 export { testUpgrade } from './provisioned/commands/test-upgrade.js';
@@ -69,7 +69,7 @@ export { type Invocation, withSession, withSessionOptions } from './provisioned/
 export { readStackDescription } from './provisioned/stack/read-stack-description.js';
 export { findTerraform } from './provisioned/terraform/find-terraform.js';
 export { Terraform } from './provisioned/terraform/terraform.js';
-export { toolVersions } from './provisioned/terraform/tool-versions.js';
+export { readToolVersions } from './provisioned/terraform/tool-versions.js';
 export { type CommandHints, commandHints, type ReleaseCommandName } from './render/command-hints.js';
 export { describeRunEnd } from './render/describe-run-end.js';
 export { leadershipOf } from './render/leadership.js';
@@ -80,12 +80,12 @@ export { machineDescription } from './report/environment.js';
 export { controlRun } from './rollout/control-run.js';
 export { finalizeCluster } from './rollout/finalize.js';
 export { switchOverAdopted } from './switchover/switchover-commands.js';
-export { journal, type JournalOptions } from './rollout/journal.js';
+export { printJournal, type JournalOptions } from './rollout/journal.js';
 export type { ManagedCluster } from './rollout/managed-cluster.js';
-export { clusterValues, noMembersSeen } from './rollout/members.js';
+export { clusterValues, emptyObservation } from './rollout/members.js';
 export { planCluster } from './rollout/plan.js';
 export { rollBackCluster } from './rollout/rollback.js';
-export { clusterStatus } from './rollout/status.js';
+export { printClusterStatus } from './rollout/status.js';
 export { upgradeCluster } from './rollout/upgrade.js';
 export type { ClusterDefinition } from './config/define-cluster.js';
 export { checkDefinition, loadClusters, selectCluster, selectClusters } from './definition/load.js';
@@ -105,16 +105,16 @@ export {
 export { rehearseAdopted } from './defined/adopted-change.js';
 export {
   type DefinedCluster,
-  definedCluster,
+  resolveDefinedCluster,
   definedConfig,
   type DefinedInvocation,
-  locatedCluster,
+  locateCluster,
 } from './defined/context.js';
 export { toDeployment as definedRelease } from './defined/defined-release.js';
 export { compareGuestScripts } from './defined/guest-scripts.js';
-export { imageDefinition } from './defined/image-definition.js';
+export { buildImageDefinition } from './defined/image-definition.js';
 export { type CopySource, readCopySource } from './defined/copy-source.js';
-export { runningSource } from './defined/running.js';
+export { readRunningSource } from './defined/running.js';
 export { parseChecks } from './checks/runner-checks.js';
 export { moultBuild } from './program/moult-build.js';
 export { columnLines } from './render/column-lines.js';
@@ -126,5 +126,5 @@ export { differences } from './definition/differences.js';
 export { refuseUnrehearsedUpgrade, withDefinedChecks } from './defined/adopted-guard.js';
 export { findMixedEdits, refusedEdits } from './defined/change-notes.js';
 export { replace } from './provisioned/commands/replace.js';
-export { currentRun } from './operations/current-run.js';
+export { observeCurrentRun } from './operations/current-run.js';
 export { decryptSnapshot } from './backup/decrypt-snapshot.js';

@@ -11,14 +11,14 @@ import { decideOn } from './testing/decide-on.js';
 
 // These tests check the wording of messages. The integration tests assert only their reason codes.
 
-const typed = commandHints('infra-v2', 'upgrade', 'nx');
+const hints = commandHints('infra-v2', 'upgrade', 'nx');
 
 test.each<[RunEnd, string]>([
   [{ kind: 'interrupted', at: 'safe-point' }, 'stopped at a safe point: no node is out.'],
   [{ kind: 'interrupted', at: 'now' }, 'stopped immediately; the journal is complete.'],
   [{ kind: 'finished', outcome: 'aborted', left: [] }, 'aborted: the run left no node out.'],
 ])('the end of a run %j says what state the cluster is in', (end, sentence) => {
-  expect(describeRunEnd(end, typed, 'rollback').lines[0]).toBe(sentence);
+  expect(describeRunEnd(end, hints, 'rollback').lines[0]).toBe(sentence);
 });
 
 test.each([
@@ -38,7 +38,7 @@ test.each([
     previous: 'infra-v1',
     environment: 'prod',
     state: 's3://state',
-    typed,
+    hints,
   };
   expect(await decideOn('create', situation as unknown as Situation, context)).toMatchObject({
     reason,

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { splitAbsences } from './absences.js';
-import type { QuorumSeen } from './model/quorum.js';
+import type { ObservedQuorum } from './model/quorum.js';
 
 const stop = (node: string | null, from: number, step = 'take-down') =>
   ({
@@ -17,7 +17,7 @@ const quorum = {
     { node: 'a', out: [{ from: 900, to: 5_000 }] },
     { node: 'b', out: [{ from: 1_200, to: 8_000 }] },
   ],
-} as unknown as QuorumSeen;
+} as unknown as ObservedQuorum;
 
 test.each([
   ['two overlapping stops', [stop('a', 1_000), stop('b', 1_300)], 2, []],

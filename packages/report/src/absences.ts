@@ -1,5 +1,5 @@
 import type { Stretch } from './model/instants.js';
-import type { QuorumSeen } from './model/quorum.js';
+import type { ObservedQuorum } from './model/quorum.js';
 import type { Timeline } from './model/timeline.js';
 import { duration } from './words.js';
 
@@ -18,7 +18,7 @@ export interface Absences {
 }
 
 /** Separates the absences that a run's steps caused from the others. The verdict does not depend on this. Pure. */
-export function splitAbsences({ nodes, everyMs }: QuorumSeen, { lanes }: Timeline): Absences {
+export function splitAbsences({ nodes, everyMs }: ObservedQuorum, { lanes }: Timeline): Absences {
   const stopped: Stretch[] = [];
   const late: string[] = [];
   for (const { node, out } of nodes) {

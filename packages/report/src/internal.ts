@@ -1,6 +1,6 @@
 export type { ReportParts } from './build/report-of.js';
 export type { ExpectedEnd } from './build/verdict-of.js';
-export type { NodeFacts, NodeSeen } from './build/node-rows.js';
+export type { NodeFacts, ObservedNode } from './build/node-rows.js';
 export { intervalsOf, replacementsOf } from './build/intervals-of.js';
 export { type RunReport, runReportSchema } from './model/report.js';
 export { type ParsedReport, printReport } from './model/parse.js';
@@ -10,7 +10,7 @@ export type { Stretch } from './model/instants.js';
 export {
   hasTerms,
   leaderChanges,
-  type QuorumSeen,
+  type ObservedQuorum,
   type LeaderTerm,
   type VoterCount,
 } from './model/quorum.js';
@@ -20,7 +20,7 @@ export type {
   TrafficBucket,
   TrafficCounts,
   TrafficGroup,
-  TrafficSeen,
+  ObservedTraffic,
   TrafficVerdict,
 } from './model/traffic.js';
 export type { Check, ReportVerdict } from './model/verdict.js';

@@ -7,32 +7,32 @@ export {
 } from './model/settings.js';
 export type { Image, NodeSpec, Release, StrategyName } from './model/release.js';
 export type {
-  CloudSeen,
-  GuardSeen,
-  GuestSeen,
-  InstanceSeen,
+  ObservedCloud,
+  ObservedGuard,
+  ObservedGuest,
+  ObservedInstance,
   Loss,
-  DisksSeen,
-  MemberSeen,
+  ObservedDisks,
+  ObservedMember,
   MemberSilence,
   MemberWork,
   Observation,
   ReplicaGroup,
   ServiceCrash,
-  ServiceSeen,
-  VolumeSeen,
-  VolumeSnapshotSeen,
+  ObservedService,
+  ObservedVolume,
+  ObservedVolumeSnapshot,
 } from './model/observation.js';
 export type { UnsafeSetting } from './model/unsafe-setting.js';
 export { describeDowntime, type Downtime } from './model/downtime.js';
 export { listDowntime } from './plan/downtime.js';
 export type { StateAtRisk } from './model/state-at-risk.js';
-export type { AgentSeen } from './model/agent.js';
+export type { ObservedAgent } from './model/agent.js';
 export type { AbsenceLimit, DataRepair, DataRepairSchedule } from './model/data-repair.js';
 export { listOutlasted } from './plan/catch-up.js';
 export { isShort, toRebuildGroup, weakestGroup } from './model/groups.js';
 export type { ImageCheck, ImageRequirement } from './model/image-check.js';
-export type { KnownRoot, RootsAsked, RootsSeen, RootTaskSeen } from './model/roots.js';
+export type { KnownRoot, RootsQuery, ObservedRoots, ObservedRootTask } from './model/roots.js';
 export {
   type DataStep,
   nodeOfSubject,
@@ -47,11 +47,11 @@ export { clockText, dateText, dateTimeText, secondsText, spanText } from './mode
 export type { Planned, PlanRequest } from './plan/plan-upgrade.js';
 export { isPlannedChange } from './plan/order.js';
 export type { Intent, Move, Plan } from './plan/plan.js';
-export type { LookFocus, PendingUndo, ServiceCall } from './model/service-call.js';
+export type { ObservationFocus, PendingUndo, ServiceCall } from './model/service-call.js';
 export type { Refusal } from './plan/refusal.js';
 export { credentialsWarnings, scarceDisks, warningsOf } from './plan/warnings.js';
 export { hasLeader, isDescribed, isUnproved, minBakeMsOf } from './plan/traits.js';
-export type { Ruling, WayBack } from './plan/service-rules.js';
+export type { Ruling, DowngradeQuery } from './plan/service-rules.js';
 export type { Effect, Result } from './journal/effect.js';
 export { type Entry, entrySchema, type Fact } from './journal/fact.js';
 export { type Halt, type HaltCause, haltCause } from './journal/halt.js';
@@ -72,7 +72,7 @@ export {
 } from './decide/raise-member-timeout.js';
 export { type AbortWait, findAbortWait } from './decide/abort-wait.js';
 export type { Ask, DeadlineRequest, MemberTimeoutRequest } from './perform/request.js';
-export type { LookPorts } from './perform/gather.js';
+export type { ObservationPorts } from './perform/gather.js';
 export type { CheckEvent, CheckResult, RunningCheck } from './perform/check.js';
 export type { CheckPoint, PlannedCheck } from './model/check.js';
 export type { Outcome } from './perform/outcome.js';

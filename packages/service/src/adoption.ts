@@ -1,5 +1,5 @@
 import type { ServiceRules } from '@moult/rolling-upgrade';
-import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedService } from '@moult/rolling-upgrade/internal';
 import type { ClientSettings, RequestLimits } from './client.js';
 import type { ClusterConnection } from './connection.js';
 import type { Reason } from './reason.js';
@@ -116,5 +116,5 @@ export interface AdoptionSupport {
    */
   clientVariables?(urls: readonly string[], api: MemberApi): ClientSettings['variables'];
   /** Replaces `ServiceDefinition.rules` for adopted clusters, if the service's default settings differ from those in Moult's images. */
-  rules?(seen: ServiceSeen, version: string): ServiceRules;
+  rules?(seen: ObservedService, version: string): ServiceRules;
 }

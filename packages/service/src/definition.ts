@@ -1,5 +1,5 @@
 import type { ServiceDriver, ServiceRules } from '@moult/rolling-upgrade';
-import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedService } from '@moult/rolling-upgrade/internal';
 import type { ApplicationAccess } from './access.js';
 import type { AdoptionSupport } from './adoption.js';
 import type { BackupSupport } from './backup.js';
@@ -43,7 +43,7 @@ export interface ServiceDefinition {
    * Returns the upgrade rules for the observed members. `version` is the service version to assume if no member responds; it is empty if
    * unknown.
    */
-  rules(seen: ServiceSeen, version: string): ServiceRules;
+  rules(seen: ObservedService, version: string): ServiceRules;
   driver(input: DriverInput): ServiceDriver;
 
   /** The service's terms for the leader and a follower in the output, such as `primary` and `standby`. */

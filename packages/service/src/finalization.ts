@@ -1,4 +1,4 @@
-import type { Call, Outcome, ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { Call, Outcome, ObservedService } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection } from './connection.js';
 
 /** A change that completes an upgrade and rules out a rollback. */
@@ -19,7 +19,7 @@ export interface Finalization {
    * Returns the finalization that is pending for the newest version that a member runs; null once every responding member is finalized.
    * Pure.
    */
-  pending(seen: ServiceSeen): PendingFinalization | null;
+  pending(seen: ObservedService): PendingFinalization | null;
   /**
    * Makes the change; must be idempotent, and must complete a partly applied change. Called only while every member is healthy and runs the
    * same version, so a partly applied change must not make a member unhealthy. `refused` promises that the call changed nothing; `again`

@@ -46,34 +46,34 @@ export class DeadlinePassed extends Error {
  * error does not end the wait. Each pause is jittered between half of `everyMs` and all of it.
  */
 export async function poll<T>(
-  look: (signal: AbortSignal) => Promise<PollResult<T>>,
-  patience: PollOptions,
+  observe: (signal: AbortSignal) => Promise<PollResult<T>>,
+  polling: PollOptions,
 ): Promise<T> {
-  const { what, everyMs, isFatal = () => false, random = Math.random } = patience;
-  const now = patience.now ?? (() => performance.now());
+  const { what, everyMs, isFatal = () => false, random = Math.random } = polling;
+  const now = polling.now ?? (() => performance.now());
   const startedAt = now();
-  const deadline = new Deadline(patience, startedAt);
+  const deadline = new Deadline(polling, startedAt);
   for (;;) {
-    patience.signal?.throwIfAborted();
+    polling.signal?.throwIfAborted();
     const left = deadline.at - now();
     // An attempt that hangs must not outlast the deadline.
     const limit = AbortSignal.timeout(Math.max(1, Math.ceil(left)));
-    const signal = patience.signal === undefined ? limit : AbortSignal.any([patience.signal, limit]);
-    const seen = await look(signal).catch((error: unknown): Failed => {
-      patience.signal?.throwIfAborted();
+    const signal = polling.signal === undefined ? limit : AbortSignal.any([polling.signal, limit]);
+    const seen = await observe(signal).catch((error: unknown): Failed => {
+      polling.signal?.throwIfAborted();
       if (isFatal(error)) throw error;
       return { kind: 'failed', error };
     });
     if (seen.kind === 'done') return seen.value;
     const lastSeen = wordsOf(seen);
-    patience.tell?.(lastSeen);
+    polling.tell?.(lastSeen);
     deadline.hear(lastSeen, now());
     const pauseMs = everyMs * (0.5 + random() / 2);
     if (now() + pauseMs >= deadline.at) {
       const cause = seen.kind === 'failed' ? { cause: seen.error } : {};
       throw new DeadlinePassed({ what, waitedMs: now() - startedAt, lastSeen }, cause);
     }
-    await pause(pauseMs, patience);
+    await pause(pauseMs, polling);
   }
 }
 
@@ -99,18 +99,18 @@ function wordsOf(seen: Failed | { readonly kind: 'not-yet'; readonly because: st
 /** The end of a wait: `deadlineMs` after its start or, with `wholeMs`, after the reason last changed. */
 class Deadline {
   at: number;
-  readonly #patience: Pick<PollOptions, 'deadlineMs' | 'wholeMs'>;
+  readonly #deadlines: Pick<PollOptions, 'deadlineMs' | 'wholeMs'>;
   readonly #startedAt: number;
   #last: string | undefined;
 
-  constructor(patience: Pick<PollOptions, 'deadlineMs' | 'wholeMs'>, startedAt: number) {
-    this.#patience = patience;
+  constructor(polling: Pick<PollOptions, 'deadlineMs' | 'wholeMs'>, startedAt: number) {
+    this.#deadlines = polling;
     this.#startedAt = startedAt;
-    this.at = startedAt + patience.deadlineMs;
+    this.at = startedAt + polling.deadlineMs;
   }
 
   hear(seen: string, now: number): void {
-    const { deadlineMs, wholeMs } = this.#patience;
+    const { deadlineMs, wholeMs } = this.#deadlines;
     if (wholeMs === undefined || seen === this.#last) return;
     this.#last = seen;
     this.at = Math.min(now + deadlineMs, this.#startedAt + wholeMs);

@@ -1,4 +1,4 @@
-import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedService } from '@moult/rolling-upgrade/internal';
 import type { ClusterSettingsSupport } from './cluster-settings.js';
 import type { ClusterLayout, SecretStore } from './cluster.js';
 import type { ClusterConnection } from './connection.js';
@@ -128,7 +128,7 @@ export interface Provisioning {
   /** Set if only an image with the tag `moult:conversion=with-standby` may begin a data conversion. */
   readonly convertsWithStandby?: true;
   /** The warnings of a plan for an image with the tag `moult:writes=synced`, if that is a change for these members. Pure. */
-  describeSyncedWrites?(seen: ServiceSeen): readonly string[];
+  describeSyncedWrites?(seen: ObservedService): readonly string[];
   /** Lets `renew-certificates` replace expired certificates. */
   readonly certificates?: CertificateSupport;
   /** For `renew-certificates --passwords`. Omit if `access.renewPasswords` rotates them. */

@@ -1,13 +1,13 @@
 import { join } from 'node:path';
 import { buildSite, listRepositoryFiles } from './build.js';
-import { publicPackages } from './packages.js';
+import { readPublicPackages } from './packages.js';
 import { serveFolder } from './serve.js';
 
 const root = join(import.meta.dirname, '../../..');
 const site = join(root, 'packages/site/dist');
 
 const files = await listRepositoryFiles(root);
-await buildSite({ root, site, files, packages: await publicPackages(root, files) });
+await buildSite({ root, site, files, packages: await readPublicPackages(root, files) });
 if (process.argv[2] === 'serve') {
   const port = Number(process.env['PORT'] ?? '4400');
   await serveFolder(site, port);

@@ -24,7 +24,7 @@ export interface PublicPackage {
 }
 
 /** Reads the manifests of all public packages (Nx tag `public`) among the repository's files. */
-export async function publicPackages(root: string, files: readonly string[]): Promise<PublicPackage[]> {
+export async function readPublicPackages(root: string, files: readonly string[]): Promise<PublicPackage[]> {
   const manifests = files.filter((path) =>
     /^(images|infra(\/examples\/releases)?|packages)\/[^/]+\/package\.json$/.test(path),
   );

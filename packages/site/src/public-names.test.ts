@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { listRepositoryFiles } from './build.js';
-import { publicPackages } from './packages.js';
+import { readPublicPackages } from './packages.js';
 import { isPublic, parsePublicNames } from './public-names.js';
 
 test('only the items under "Public API" declare names', () => {
@@ -22,7 +22,7 @@ test('an item of another form is refused', () => {
 test('the manual and the service template import only public names', async () => {
   const root = join(import.meta.dirname, '../../..');
   const files = await listRepositoryFiles(root);
-  const packages = await publicPackages(root, files);
+  const packages = await readPublicPackages(root, files);
   const declared = new Map(packages.flatMap(({ publicNames }) => [...publicNames]));
   const paths = new Set(packages.flatMap(({ imports }) => imports.map(({ name }) => name)));
   const internal = files

@@ -7,14 +7,14 @@ import type { ProjectReflection } from 'typedoc';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { buildSite, listRepositoryFiles } from './build.js';
 import { supportingGroup } from './hide-internal.js';
-import { publicPackages } from './packages.js';
+import { readPublicPackages } from './packages.js';
 import { isPublic } from './public-names.js';
 
 const root = join(import.meta.dirname, '../../..');
 const folder = await mkdtemp(join(tmpdir(), 'moult-site-'));
 const site = join(folder, 'site');
 const files = await listRepositoryFiles(root);
-const packages = await publicPackages(root, files);
+const packages = await readPublicPackages(root, files);
 let project: ProjectReflection;
 
 beforeAll(async () => {

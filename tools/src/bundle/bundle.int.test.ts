@@ -6,7 +6,7 @@ import { definitionDigest } from '@moult/image-builder/internal';
 import { programs } from '@moult/moult/internal';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { digestOf } from '../container/layer.js';
+import { digestFolder } from '../container/layer.js';
 import { bundleMoult } from './bundle-moult.js';
 
 const root = resolve(import.meta.dirname, '../../..');
@@ -75,7 +75,7 @@ test.each(images)('the definition of image %s is the same in the bundle', async 
 
 test('the same sources give the same bundle', async () => {
   await bundleMoult(join(folder, 'two'));
-  expect(await digestOf(join(folder, 'two'))).toBe(await digestOf(join(folder, 'one')));
+  expect(await digestFolder(join(folder, 'two'))).toBe(await digestFolder(join(folder, 'one')));
 });
 
 test('an Nx target reuses its bundle until a source changes', async () => {

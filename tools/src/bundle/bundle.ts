@@ -2,7 +2,7 @@ import { chmod, cp, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { build, type Plugin } from 'esbuild';
 import { glob } from 'tinyglobby';
-import { licencesOf } from './licences.js';
+import { collectLicences } from './licences.js';
 import { lateImports } from './late-imports.js';
 import { bundleHeader, preserveSourcePaths } from './own-places.js';
 
@@ -81,7 +81,7 @@ export async function writeBundle(
   for (const name of manifests) await writeManifest(folder, name);
   await writeFile(
     join(folder, 'THIRD-PARTY-LICENSES.txt'),
-    await licencesOf(root, Object.keys(metafile.inputs)),
+    await collectLicences(root, Object.keys(metafile.inputs)),
   );
   return Object.keys(metafile.inputs).filter((path) => !path.includes('node_modules/'));
 }

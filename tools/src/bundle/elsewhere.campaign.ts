@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { z } from 'zod';
-import { scratchWorkspace } from '../workspace/scratch.js';
+import { createScratchWorkspace } from '../workspace/scratch.js';
 import { bundleMoult } from './bundle-moult.js';
 
 const moult = resolve(import.meta.dirname, '../../../packages/moult');
@@ -57,6 +57,6 @@ test('from its package a rehearsal passes in an empty folder', async () => {
 }, 1_800_000);
 
 test('from the git URL of a clone a rehearsal passes in an empty folder', async () => {
-  await using clone = await scratchWorkspace();
+  await using clone = await createScratchWorkspace();
   await rehearsedWith(`git+file://${clone.root}`);
 }, 1_800_000);

@@ -6,7 +6,7 @@ const permissive =
   /^\(?(0BSD|Apache-2\.0|BlueOak-1\.0\.0|BSD-[23]-Clause|ISC|MIT|MPL-2\.0|Public Domain|Unlicense)\b/;
 
 /** The licence texts of all packages that `modules` (paths from `root`) belong to. Rejects if a licence is not permissive. */
-export async function licencesOf(root: string, modules: readonly string[]): Promise<string> {
+export async function collectLicences(root: string, modules: readonly string[]): Promise<string> {
   const folders = new Set(
     modules.flatMap((path) => /^[^:]*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? []),
   );

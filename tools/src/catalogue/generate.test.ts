@@ -5,13 +5,13 @@ import { join, resolve } from 'node:path';
 import { glob } from 'tinyglobby';
 import { expect, onTestFinished, test } from 'vitest';
 import { catalogueOf } from './catalogue.js';
-import { generatedModules, staleFiles } from './generate.js';
+import { generatedModules, findStaleFiles } from './generate.js';
 import { matchInProjects } from '../workspace/match-in-projects.js';
 
 const root = resolve(import.meta.dirname, '../../..');
 
 test('the generated lists match the manifests (otherwise: npm run catalogue)', async () => {
-  expect([...(await staleFiles(root)).keys()]).toEqual([]);
+  expect([...(await findStaleFiles(root)).keys()]).toEqual([]);
 }, 30_000);
 
 test('a new service package is added to the command line, with its dependency', async () => {
@@ -26,7 +26,7 @@ test('a new service package is added to the command line, with its dependency', 
   const manifest = { name: '@moult/kv-probe', version: '0.2.0', moult: { service: 'kv' } };
   await writeFile(join(copy, 'packages/kv-probe/package.json'), JSON.stringify(manifest));
 
-  expect(Object.fromEntries(await staleFiles(copy))).toEqual({
+  expect(Object.fromEntries(await findStaleFiles(copy))).toEqual({
     'packages/cli/src/built-in.ts': expect.stringContaining("import('@moult/kv-probe/service')") as string,
     'packages/cli/package.json': expect.stringContaining('"@moult/kv-probe": "^0.2.0"') as string,
     'packages/cli/tsconfig.lib.json': expect.stringContaining('../kv-probe/tsconfig.lib.json') as string,

@@ -20,7 +20,7 @@ export const generatedModules: Readonly<Record<string, (catalogue: Catalogue) =>
 };
 
 /** The files of a workspace that disagree with its manifests, each with the content that it should have. */
-export async function staleFiles(root: string): Promise<ReadonlyMap<string, string>> {
+export async function findStaleFiles(root: string): Promise<ReadonlyMap<string, string>> {
   const catalogue = readCatalogue(root);
   const read = (path: string): Promise<string> => readFile(join(root, path), 'utf8');
   const wanted = Object.entries(generatedModules).map(([path, write]) => ({

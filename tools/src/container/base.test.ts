@@ -3,7 +3,7 @@ import { chmod, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { baseImage } from './base.js';
+import { ensureBaseImage } from './base.js';
 import { CannotBuild } from './cannot-build.js';
 
 let folder: string;
@@ -45,26 +45,26 @@ const asked = async (): Promise<string[]> =>
 test('with a reachable registry, the base comes from Debian’s image', async () => {
   await program('mmdebstrap', '#!/bin/sh\n');
   await writeFile(join(folder, 'registry'), '');
-  await baseImage({});
+  await ensureBaseImage({});
   expect(await asked()).toEqual(['pull debian:trixie-slim', 'build from debian:trixie-slim']);
 });
 
 test('without a registry, the base is built from packages', async () => {
   await program('mmdebstrap', '#!/bin/sh\n');
-  await baseImage({});
+  await ensureBaseImage({});
   expect(await asked()).toEqual(['pull debian:trixie-slim', 'import']);
 });
 
 test('offline, no registry is contacted and a local image is used', async () => {
   await program('mmdebstrap', '#!/bin/sh\n');
-  await baseImage({ MOULT_OFFLINE: '1' });
+  await ensureBaseImage({ MOULT_OFFLINE: '1' });
   await writeFile(join(folder, 'images'), 'debian:trixie-slim\n');
-  await baseImage({ MOULT_OFFLINE: '1' });
+  await ensureBaseImage({ MOULT_OFFLINE: '1' });
   expect(await asked()).toEqual(['import', 'build from debian:trixie-slim']);
 });
 
 test('with neither, the error says what to install', async () => {
-  const refused = await baseImage({}).catch((error: unknown) => error);
+  const refused = await ensureBaseImage({}).catch((error: unknown) => error);
   expect(refused).toBeInstanceOf(CannotBuild);
   expect(String(refused)).toContain('next: sudo apt-get install mmdebstrap');
 });

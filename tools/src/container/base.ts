@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { execa } from 'execa';
 import { CannotBuild } from './cannot-build.js';
-import { docker, inspected } from './docker.js';
+import { runDocker, inspectImage } from './docker.js';
 
 /** The Debian version whose Node.js is new enough. */
 const suite = 'trixie';
@@ -48,11 +48,11 @@ const pullMs = 120_000;
  * pulled, and otherwise uses `mmdebstrap`. `MOULT_OFFLINE=1` prevents the pull.
  * @throws {CannotBuild} if neither is available.
  */
-export async function baseImage(env: Readonly<Record<string, string | undefined>>): Promise<string> {
+export async function ensureBaseImage(env: Readonly<Record<string, string | undefined>>): Promise<string> {
   const tag = `moult-base:${suite}-${recipe}`;
-  if ((await inspected(tag, '{{.Id}}')) !== null) return tag;
-  if (await isAvailable(published, env['MOULT_OFFLINE'] !== '1')) await fromPublished(published, tag);
-  else if (await canBootstrap()) await fromPackages(tag);
+  if ((await inspectImage(tag, '{{.Id}}')) !== null) return tag;
+  if (await isAvailable(published, env['MOULT_OFFLINE'] !== '1')) await buildFromPublished(published, tag);
+  else if (await canBootstrap()) await buildFromPackages(tag);
   else
     throw new CannotBuild(
       `Cannot build the base image: ${published} could not be pulled, and mmdebstrap is not installed.`,
@@ -62,7 +62,7 @@ export async function baseImage(env: Readonly<Record<string, string | undefined>
 }
 
 async function isAvailable(image: string, mayPull: boolean): Promise<boolean> {
-  if ((await inspected(image, '{{.Id}}')) !== null) return true;
+  if ((await inspectImage(image, '{{.Id}}')) !== null) return true;
   if (!mayPull) return false;
   process.stderr.write(`${image}: pulling …\n`);
   const pulled = await execa('docker', ['pull', '--quiet', image], { reject: false, timeout: pullMs });
@@ -74,7 +74,7 @@ async function canBootstrap(): Promise<boolean> {
   return !(await execa('mmdebstrap', ['--version'], { reject: false })).failed;
 }
 
-async function fromPackages(tag: string): Promise<void> {
+async function buildFromPackages(tag: string): Promise<void> {
   process.stderr.write(`${tag}: building the base image from Debian's packages with mmdebstrap …\n`);
   const options = ['--quiet', '--variant=minbase', `--include=${packages.join(',')}`, ...left, kept];
   const child = spawn('mmdebstrap', [...options, suite, '-'], {
@@ -87,7 +87,7 @@ async function fromPackages(tag: string): Promise<void> {
   await execa('docker', ['import', ...change, '-', tag], { input: child.stdout, stdout: 'ignore' });
   const [code] = await ended;
   if (code === 0) return;
-  await docker(['image', 'rm', tag]);
+  await runDocker(['image', 'rm', tag]);
   throw new CannotBuild(
     `mmdebstrap exited with code ${String(code)}; see its output above.`,
     'fix that error, then run the same command again',
@@ -95,7 +95,7 @@ async function fromPackages(tag: string): Promise<void> {
 }
 
 /** Builds the base image from an image that has apt. */
-async function fromPublished(image: string, tag: string): Promise<void> {
+async function buildFromPublished(image: string, tag: string): Promise<void> {
   process.stderr.write(`${tag}: building the base image from ${image} …\n`);
   await execa('docker', ['build', '--tag', tag, '-'], {
     input: `FROM ${image}\nRUN ${install}\n`,

@@ -3,10 +3,10 @@ import { copyFile, readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { shippedDescriptions, writeBundle } from '../bundle/bundle.js';
-import { baseImage } from './base.js';
-import { buildOn, scratchFolder } from './build-on.js';
-import { inspected } from './docker.js';
-import { digestOf } from './layer.js';
+import { ensureBaseImage } from './base.js';
+import { buildOn, createScratchFolder } from './build-on.js';
+import { inspectImage } from './docker.js';
+import { digestFolder } from './layer.js';
 import type { ReleaseImage } from './releases.js';
 import { writeTerraform } from './terraform-part.js';
 
@@ -22,13 +22,13 @@ const labels = {
   terraform: 'moult.digest.terraform',
 } as const;
 
-/** Builds the container image of a release, and returns its id. `env` is passed to `baseImage`. */
+/** Builds the container image of a release, and returns its id. `env` is passed to `ensureBaseImage`. */
 export async function buildImage(
   { tag, project, manifests, images, previous }: ReleaseImage,
   env: Readonly<Record<string, string | undefined>>,
 ): Promise<string> {
-  const tools = await toolsImage(env);
-  await using files = await scratchFolder('release');
+  const tools = await buildToolsImage(env);
+  await using files = await createScratchFolder('release');
   const folder = join(files.path, 'opt/moult/release');
   const main = `${project}/src/main`;
   await writeBundle(folder, {
@@ -46,7 +46,7 @@ export async function buildImage(
     [labels.commit]: await commit(),
     // Terraform is under the Business Source License, whose text is in the image.
     [labels.licences]: 'Apache-2.0 AND BUSL-1.1 AND MPL-2.0',
-    [labels.release]: await digestOf(folder),
+    [labels.release]: await digestFolder(folder),
     [labels.terraform]: tools.digest,
     ...(previous === null ? {} : { [labels.previous]: previous }),
   };
@@ -58,7 +58,7 @@ export async function buildImage(
       `ENTRYPOINT ${JSON.stringify(['/opt/moult/start', `/opt/moult/release/${main}.js`])}`,
     ],
   });
-  return (await inspected(tag, '{{.Id}}')) ?? '';
+  return (await inspectImage(tag, '{{.Id}}')) ?? '';
 }
 
 /** The patterns of the files that a release's container needs besides its programs, given the machine images that it can build. Pure. */
@@ -84,14 +84,14 @@ function programsOf(main: string, images: readonly string[]): Readonly<Record<st
 }
 
 /** Builds the image with Terraform and its provider. All releases share these layers, which are most of their size. */
-async function toolsImage(
+async function buildToolsImage(
   env: Readonly<Record<string, string | undefined>>,
 ): Promise<{ readonly tag: string; readonly digest: string }> {
-  const base = await baseImage(env);
-  await using files = await scratchFolder('tools');
+  const base = await ensureBaseImage(env);
+  await using files = await createScratchFolder('tools');
   const folder = join(files.path, 'opt/moult/terraform');
   await writeTerraform(folder);
-  const digest = await digestOf(folder);
+  const digest = await digestFolder(folder);
   const settings = {
     MOULT_TERRAFORM: '/opt/moult/terraform/terraform',
     MOULT_TF_CLI_CONFIG_FILE: '/opt/moult/terraform/terraform.rc',
@@ -109,9 +109,9 @@ async function toolsImage(
     'ENV HOME=/work',
     'USER 1000:1000',
   ];
-  const from = [await inspected(base, '{{.Id}}'), digest, lines];
+  const from = [await inspectImage(base, '{{.Id}}'), digest, lines];
   const tag = `moult-tools:${createHash('sha256').update(JSON.stringify(from)).digest('hex').slice(0, 16)}`;
-  if ((await inspected(tag, '{{.Id}}')) === null) await buildOn(base, { tag, files: files.path, lines });
+  if ((await inspectImage(tag, '{{.Id}}')) === null) await buildOn(base, { tag, files: files.path, lines });
   return { tag, digest };
 }
 

@@ -2,7 +2,7 @@ import { execa } from 'execa';
 import { CannotBuild } from './cannot-build.js';
 
 /** Runs the docker client with its output on standard error. Rejects with its error message. */
-export async function docker(args: readonly string[]): Promise<void> {
+export async function runDocker(args: readonly string[]): Promise<void> {
   await execa('docker', args, { stdin: 'ignore', stdout: process.stderr, stderr: ['inherit', 'pipe'] });
 }
 
@@ -10,7 +10,7 @@ export async function docker(args: readonly string[]): Promise<void> {
  * Evaluates a `docker image inspect` template; null if there is no such image.
  * @throws {CannotBuild} if Docker is unreachable.
  */
-export async function inspected(image: string, template: string): Promise<string | null> {
+export async function inspectImage(image: string, template: string): Promise<string | null> {
   const asked = await execa('docker', ['image', 'inspect', '--format', template, image], { reject: false });
   if (asked.exitCode === 0) return asked.stdout.trim();
   if (/no such image/i.test(asked.stderr)) return null;

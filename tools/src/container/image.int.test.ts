@@ -14,9 +14,9 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { baseImage } from './base.js';
+import { ensureBaseImage } from './base.js';
 import { buildOn } from './build-on.js';
-import { docker, inspected } from './docker.js';
+import { runDocker, inspectImage } from './docker.js';
 import { pushImage } from './push-image.js';
 import { startRegistry } from './testing/registry.js';
 
@@ -51,14 +51,14 @@ beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'moult-container-'));
   ({ gid } = await stat('/var/run/docker.sock'));
   // Build offline, so that the tests contact no registry but their own.
-  base = await baseImage({ MOULT_OFFLINE: '1' });
+  base = await ensureBaseImage({ MOULT_OFFLINE: '1' });
   await built(`${prefix}${tag}`, 0o077, 1_000_000);
   await mkdir(join(folder, 'home'));
   for (const path of [folder, join(folder, 'home')]) await chown(path, uid, gid);
 });
 
 afterAll(async () => {
-  await docker(['image', 'rm', '--force', `${prefix}${tag}`]);
+  await runDocker(['image', 'rm', '--force', `${prefix}${tag}`]);
   await rm(folder, { recursive: true, force: true });
 });
 
@@ -78,7 +78,7 @@ async function built(name: string, umask: number, seconds: number): Promise<void
 }
 
 /** Runs a line in a shell on a pseudo-terminal, with `answer` as its input. */
-async function typed(line: string, answer: string, images = prefix) {
+async function runCommand(line: string, answer: string, images = prefix) {
   const { exitCode, stdout } = await execa('script', ['-qec', line, '/dev/null'], {
     cwd: folder,
     uid,
@@ -95,16 +95,17 @@ async function typed(line: string, answer: string, images = prefix) {
 test('the same files give the same layers, regardless of user and build time', async () => {
   const again = `${prefix}again:v0`;
   await built(again, 0o022, 2_000_000);
-  const layers = async (image: string): Promise<string | null> => inspected(image, '{{json .RootFS.Layers}}');
+  const layers = async (image: string): Promise<string | null> =>
+    inspectImage(image, '{{json .RootFS.Layers}}');
   expect(await layers(again)).toBe(await layers(`${prefix}${tag}`));
-  await docker(['image', 'rm', again]);
+  await runDocker(['image', 'rm', again]);
 });
 
 test('on a terminal, prompts and Ctrl-C work even while standard output goes to a file', async () => {
-  const whole = await typed(`${run} v0 create`, 'yes\n');
+  const whole = await runCommand(`${run} v0 create`, 'yes\n');
   expect(whole.said).toContain('{"terminals":[0,1,2]}');
   expect(whole.said).toContain('answer: yes');
-  const redirected = await typed(`${run} v0 create >data`, 'yes\n');
+  const redirected = await runCommand(`${run} v0 create >data`, 'yes\n');
   expect(redirected.said).toContain('answer: yes');
   expect(redirected.code).toBe(0);
   expect(await readFile(join(folder, 'data'), 'utf8')).toBe('{"terminals":[0,2]}\n');
@@ -127,15 +128,15 @@ test('an image that was pushed to a registry is fetched from there and started',
   await using registry = await startRegistry(folder);
   // A repository owner's name may have capitals, but registries accept only lower case.
   const team = `${registry.prefix}Team/`;
-  await docker(['tag', `${prefix}${tag}`, tag]);
+  await runDocker(['tag', `${prefix}${tag}`, tag]);
   const { name, digest } = await pushImage(tag, team);
   const there = `${registry.prefix}team/`;
   expect(name).toBe(`${there}infra`);
   expect(digest).toMatch(/^sha256:[0-9a-f]{64}$/);
-  await docker(['image', 'rm', tag, `${there}${tag}`]);
-  const { code, said } = await typed(`${run} v0 create`, 'yes\n', there);
+  await runDocker(['image', 'rm', tag, `${there}${tag}`]);
+  const { code, said } = await runCommand(`${run} v0 create`, 'yes\n', there);
   expect(said).toContain('answer: yes');
   expect(code).toBe(0);
-  expect(await inspected(`${there}${tag}`, '{{index .RepoDigests 0}}')).toBe(`${name}@${digest}`);
-  await docker(['image', 'rm', `${there}${tag}`]);
+  expect(await inspectImage(`${there}${tag}`, '{{index .RepoDigests 0}}')).toBe(`${name}@${digest}`);
+  await runDocker(['image', 'rm', `${there}${tag}`]);
 });

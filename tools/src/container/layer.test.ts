@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { digestOf, writeLayer } from './layer.js';
+import { digestFolder, writeLayer } from './layer.js';
 
 let folder: string;
 beforeEach(async () => {
@@ -28,7 +28,7 @@ async function written(name: string, umask: number, seconds: number, program = 0
 test('a layer depends neither on dates nor on the umask, and its files are world-readable', async () => {
   const strict = await written('strict', 0o077, 1_000_000);
   const usual = await written('usual', 0o022, 2_000_000);
-  expect(await digestOf(strict)).toBe(await digestOf(usual));
+  expect(await digestFolder(strict)).toBe(await digestFolder(usual));
   const archive = join(folder, 'layer.tar');
   await writeLayer(strict, archive);
   const { stdout } = await execa('tar', ['--list', '--verbose', '--file', archive]);
@@ -43,5 +43,5 @@ test('a layer depends neither on dates nor on the umask, and its files are world
 test('removing a file’s execute bit changes the digest', async () => {
   const program = await written('program', 0o022, 1_000_000);
   const text = await written('text', 0o022, 1_000_000, 0o666);
-  expect(await digestOf(program)).not.toBe(await digestOf(text));
+  expect(await digestFolder(program)).not.toBe(await digestFolder(text));
 });

@@ -17,7 +17,7 @@ export async function writeLayer(folder: string, archive: string): Promise<void>
 }
 
 /** The SHA-256 of a folder's reproducible archive. */
-export async function digestOf(folder: string): Promise<string> {
+export async function digestFolder(folder: string): Promise<string> {
   const archive = execa('tar', [...alike, '--create', '--directory', folder, '.'], { buffer: false });
   const hash = createHash('sha256');
   await Promise.all([pipeline(archive.stdout, hash), archive]);

@@ -1,7 +1,7 @@
 // Builds the container image of a release. Usage: main.ts infra-v1
 import { buildImage } from './build-image.js';
 import { CannotBuild } from './cannot-build.js';
-import { inspected } from './docker.js';
+import { inspectImage } from './docker.js';
 import { type ReleaseImage, releaseImages } from './releases.js';
 
 const [name = ''] = process.argv.slice(2);
@@ -15,7 +15,7 @@ if (wanted === undefined) {
 async function make(release: ReleaseImage): Promise<void> {
   try {
     const id = await buildImage(release, process.env);
-    const bytes = Number(await inspected(release.tag, '{{.Size}}'));
+    const bytes = Number(await inspectImage(release.tag, '{{.Size}}'));
     process.stderr.write(`${release.tag}: ${id}, ${(bytes / 1e6).toFixed(0)} MB\n`);
   } catch (error) {
     if (!(error instanceof CannotBuild)) throw error;

@@ -4,11 +4,11 @@ import { join, resolve } from 'node:path';
 import { consulService } from '@moult/cli';
 import { loadDefinition } from '@moult/image-builder';
 import { obtainAll } from '@moult/image-builder/internal/build-steps';
-import { bakerySubnet, expectReasons, Laboratory } from '@moult/laboratory';
+import { createBuildSubnet, expectReasons, Laboratory } from '@moult/laboratory';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { buildImage } from './build-image.js';
-import { inspected } from './docker.js';
+import { inspectImage } from './docker.js';
 import { releaseImages } from './releases.js';
 import { documentedLine } from './testing/documented-line.js';
 
@@ -51,7 +51,7 @@ const environment = (): Record<string, string | undefined> => ({
 });
 
 /** Runs a line in an empty folder, and sends Ctrl-C at output that matches `stopAt`. */
-async function typed(line: string, stopAt?: RegExp) {
+async function runCommand(line: string, stopAt?: RegExp) {
   const child = execa(run, line.split(' '), {
     cwd: folder,
     uid,
@@ -80,7 +80,7 @@ async function layersOf(...names: readonly string[]): Promise<readonly (readonly
     if (image === undefined) throw new Error(`${name} has no image`);
     // Do not contact a registry.
     await buildImage(image, { MOULT_OFFLINE: '1' });
-    const listed = (await inspected(image.tag, '{{join .RootFS.Layers " "}}')) ?? '';
+    const listed = (await inspectImage(image.tag, '{{join .RootFS.Layers " "}}')) ?? '';
     layers.push(listed.split(' '));
   }
   return layers;
@@ -89,7 +89,7 @@ async function layersOf(...names: readonly string[]): Promise<readonly (readonly
 /** Runs lines, and expects each to succeed. */
 async function succeeded(...lines: readonly string[]): Promise<void> {
   for (const line of lines) {
-    const { code, said } = await typed(line);
+    const { code, said } = await runCommand(line);
     expect(code, said).toBe(0);
   }
 }
@@ -99,7 +99,7 @@ test('two container images suffice to test, create, upgrade and destroy a cluste
   // The images differ only in the last layer, which has the release.
   expect(v2.slice(0, -1)).toEqual(v1.slice(0, -1));
   expect(v2.at(-1)).not.toBe(v1.at(-1));
-  const subnet = await bakerySubnet(lab.clients.ec2);
+  const subnet = await createBuildSubnet(lab.clients.ec2);
 
   await succeeded(`v1 image build consul/v1 --subnet ${subnet}`, 'v1 test-create', 'v1 create');
   const volumes = await lab.volumes('prod');
@@ -112,11 +112,11 @@ test('two container images suffice to test, create, upgrade and destroy a cluste
   expect(shown.exitCode, shown.stdout).toBe(0);
 
   await succeeded(`v2 image build consul/v2 --subnet ${subnet}`, 'v2 test-create', 'v2 test-upgrade');
-  const stopped = await typed('v2 upgrade', /launch .*✓/);
+  const stopped = await runCommand('v2 upgrade', /launch .*✓/);
   expectReasons(stopped, ['interrupted', 'stopped-at-safe-point']);
   expect(stopped.said).toMatch(/^next: ENV=prod \S+infra\/run v2 upgrade$/m);
   expect(stopped.code, stopped.said).toBe(130);
-  const upgraded = await typed('v2 upgrade');
+  const upgraded = await runCommand('v2 upgrade');
   expect(upgraded.code, upgraded.said).toBe(0);
   // `plan` exits with 0 if nothing is left to change.
   await succeeded('v2 plan');
@@ -135,7 +135,7 @@ test('the image of setup prepares an account', async () => {
 
 test('with two images alone a cluster of etcd is upgraded', async () => {
   await layersOf('infra-etcd-v1', 'infra-etcd-v2');
-  const subnet = await bakerySubnet(lab.clients.ec2);
+  const subnet = await createBuildSubnet(lab.clients.ec2);
   await succeeded(
     `etcd-v1 image build etcd/v1 --subnet ${subnet}`,
     `etcd-v2 image build etcd/v2 --subnet ${subnet}`,

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { execa } from 'execa';
-import { serviceFiles, serviceFolders, serviceNameSchema } from './service/service-files.js';
+import { generateServiceFiles, serviceFolders, serviceNameSchema } from './service/service-files.js';
 
 const [kind, name, ...rest] = process.argv.slice(2);
 process.exitCode = await generate();
@@ -16,7 +16,7 @@ async function generate(): Promise<number> {
   const folders = serviceFolders(name);
   const taken = folders.find((folder) => existsSync(folder));
   if (taken !== undefined) return refuse(`${taken} exists already: nothing was written`);
-  for (const { path, text } of await serviceFiles(name, process.cwd())) {
+  for (const { path, text } of await generateServiceFiles(name, process.cwd())) {
     await mkdir(dirname(path), { recursive: true });
     await writeFile(path, text, { flag: 'wx', mode: text.startsWith('#!') ? 0o755 : 0o644 });
     process.stdout.write(`${path}\n`);

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { faultsOf } from './faults-of.js';
+import { findPackageFaults } from './faults-of.js';
 
 let folder: string;
 beforeEach(async () => {
@@ -27,7 +27,9 @@ async function faults(files: Readonly<Record<string, string>>): Promise<string> 
     await writeFile(join(folder, path), text);
   }
   await execa('npm', ['pack', '--ignore-scripts'], { cwd: folder });
-  return (await faultsOf(new Uint8Array(await readFile(join(folder, 'planted-1.0.0.tgz'))))).join('\n');
+  return (await findPackageFaults(new Uint8Array(await readFile(join(folder, 'planted-1.0.0.tgz'))))).join(
+    '\n',
+  );
 }
 
 const sound = {

@@ -7,7 +7,7 @@ import { formatMessage } from 'publint/utils';
 const unpromised: readonly string[] = ['node10', 'node16-cjs'];
 
 /** The problems of a packed package, one sentence each: first of its manifest and files, then of its types. */
-export async function faultsOf(tarball: Uint8Array<ArrayBuffer>): Promise<string[]> {
+export async function findPackageFaults(tarball: Uint8Array<ArrayBuffer>): Promise<string[]> {
   const { messages, pkg } = await publint({
     pack: { tarball: tarball.slice().buffer },
     strict: true,

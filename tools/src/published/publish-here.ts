@@ -1,14 +1,14 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type LocalRegistry, startRegistry } from '../workspace/registry.js';
-import { scratchWorkspace } from '../workspace/scratch.js';
+import { createScratchWorkspace } from '../workspace/scratch.js';
 
 /**
  * Starts an npm registry on loopback, and publishes every public package of this checkout to it. Throws an Error with the output if that
  * fails.
  */
 export async function publishHere(): Promise<LocalRegistry> {
-  await using scratch = await scratchWorkspace({ built: true });
+  await using scratch = await createScratchWorkspace({ built: true });
   const registry = await startRegistry();
   await writeFile(join(scratch.root, '.npmrc'), registry.npmrc, { flag: 'a' });
   const { exitCode, all } = await scratch.run('nx', ['release', 'publish', `--registry=${registry.url}`]);

@@ -1,13 +1,13 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { publicFolders } from './public-folders.js';
+import { listPublicFolders } from './public-folders.js';
 
 /**
  * Adds the `repository` field, which npm provenance requires, to every public package, and returns their folders. The URL is known only at
  * publication, so it is not committed.
  */
 export async function nameRepository(root: string, url: string): Promise<string[]> {
-  const folders = await publicFolders(root);
+  const folders = await listPublicFolders(root);
   for (const directory of folders) {
     const path = join(root, directory, 'package.json');
     const manifest = JSON.parse(await readFile(path, 'utf8')) as object;

@@ -9,7 +9,7 @@ const publicManifest = z.object({
 });
 
 /** The sorted folders of all published packages, relative to the workspace. */
-export async function publicFolders(root: string): Promise<string[]> {
+export async function listPublicFolders(root: string): Promise<string[]> {
   const manifests = await glob(matchInProjects('package.json'), { cwd: root });
   const folders = manifests.sort().map(async (path) => {
     const manifest: unknown = JSON.parse(await readFile(join(root, path), 'utf8'));

@@ -2,10 +2,10 @@ import { DescribeInstancesCommand } from '@aws-sdk/client-ec2';
 import { S3Journal, S3Lease, S3Pins } from '@moult/aws';
 import {
   ClusterSecrets,
-  clusterInstances,
+  listClusterInstances,
   closeClients,
   findImage,
-  keptSnapshots,
+  listKeptSnapshots,
   listRuns,
   listResources,
   S3CurrentRun,
@@ -93,7 +93,7 @@ describe.each(releasedCommits)('the cluster of a release that %s created', (comm
 
   test('host keys of every machine are still pinned', async () => {
     const pins = new S3Pins(clients.s3, { bucket, prefix: `${prefix}pins/` });
-    const machines = await clusterInstances(clients.ec2Reads, whose);
+    const machines = await listClusterInstances(clients.ec2Reads, whose);
     const keys = await Promise.all(machines.map(({ id }) => pins.keysOf(id)));
     expect(keys.filter((one) => one?.some(({ type }) => type === 'ssh-ed25519') !== true)).toEqual([]);
   });
@@ -112,7 +112,7 @@ describe.each(releasedCommits)('the cluster of a release that %s created', (comm
   test('tags identify the instances, volumes, snapshots and images', async () => {
     const { ec2Reads } = clients;
     const canary = (await progress()).plan?.moves[0]?.node;
-    const machines = await clusterInstances(ec2Reads, whose);
+    const machines = await listClusterInstances(ec2Reads, whose);
     expect(machines.map(({ node }) => node).sort()).toEqual([canary, ...nodes].sort());
     const volumes = (await listResources(ec2Reads, 'dev')).filter(
       ({ kind, node }) => kind === 'volume' && node,
@@ -120,7 +120,7 @@ describe.each(releasedCommits)('the cluster of a release that %s created', (comm
     expect(volumes.map(({ node, initialised }) => [node, initialised]).sort()).toEqual(
       nodes.map((node) => [node, true]),
     );
-    expect(await keptSnapshots(ec2Reads, whose)).toMatchObject([{ environment: 'dev', node: canary }]);
+    expect(await listKeptSnapshots(ec2Reads, whose)).toMatchObject([{ environment: 'dev', node: canary }]);
     expect(await findImage(ec2Reads, { name: 'consul', version: 'v2' })).toMatchObject({
       kind: 'found',
       image: { name: 'consul', version: 'v2', status: 'tested' },
@@ -154,7 +154,7 @@ describe.each(adoptingCommits)('the cluster that %s adopted', (commit) => {
 
   test('tags identify the snapshots that a rollback needs', async () => {
     const canary = (await progress()).plan?.moves[0]?.node;
-    const snapshots = await keptSnapshots(clients.ec2Reads, { environment: '_adopted', cluster: 'kv' });
+    const snapshots = await listKeptSnapshots(clients.ec2Reads, { environment: '_adopted', cluster: 'kv' });
     expect(snapshots.map(({ node }) => node)).toEqual([canary, canary]);
   });
 });

@@ -10,7 +10,7 @@ import { lanesFor, planQueues, type Request } from './plan.js';
 import { runQueue } from './queue.js';
 import { runJob } from './run-job.js';
 import { formatTimes, type Outcome, progressLine, summary } from './summary.js';
-import { affectedProjects, listTestFiles, readEnvironment } from './workspace.js';
+import { findAffectedProjects, listTestFiles, readEnvironment } from './workspace.js';
 
 const root = resolve(import.meta.dirname, '../../..');
 
@@ -53,7 +53,7 @@ async function prepareForTests(command: Request['command']): Promise<boolean> {
 
 async function limitTo(base: string | undefined): Promise<Pick<Request, 'affected'>> {
   if (base === undefined) return {};
-  const affected = await affectedProjects(root, base);
+  const affected = await findAffectedProjects(root, base);
   print(`Affected since ${base}: ${affected.join(', ') || 'no project'}`);
   return { affected };
 }

@@ -20,7 +20,7 @@ export async function readEnvironment(root: string): Promise<NodeJS.ProcessEnv> 
 }
 
 /** Folders of the projects that Nx finds affected by the changes since `base`, uncommitted ones included. Throws if git lacks `base`. */
-export async function affectedProjects(root: string, base: string): Promise<readonly string[]> {
+export async function findAffectedProjects(root: string, base: string): Promise<readonly string[]> {
   const verify = ['rev-parse', '--verify', '--quiet', '--end-of-options', `${base}^{commit}`];
   const commit = await execa('git', verify, { cwd: root, reject: false });
   if (commit.failed)

@@ -6,7 +6,7 @@ import { type ClusterSite, dial, newClients, readHostKeys } from '@moult/aws';
 import {
   type Clients,
   closeClients,
-  clusterInstances,
+  listClusterInstances,
   findImage,
   gossipKeyName,
   importKeyPair,
@@ -16,7 +16,7 @@ import { LocalCloud } from '@moult/local-cloud';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { z } from 'zod';
-import { buildDefaultImages, fromSources } from './default-images.js';
+import { buildDefaultImages, runFromSources } from './default-images.js';
 
 const root = resolve(import.meta.dirname, '../../..');
 const login = newLoginKey('operator');
@@ -47,7 +47,7 @@ async function createCluster(): Promise<void> {
   const identity = join(folder, 'operator.key');
   await writeFile(identity, login.privateKey, { mode: 0o600 });
   await importKeyPair(clients.ec2, { name: 'operator', publicKey: login.publicKey, tags: {} });
-  await fromSources('infra/v1/src/main.ts', ['create'], {
+  await runFromSources('infra/v1/src/main.ts', ['create'], {
     ...cloud.env,
     ENV: whose.environment,
     MOULT_KEY_PAIR: 'operator',
@@ -72,7 +72,7 @@ async function cluster(): Promise<z.infer<typeof described>> {
   return state.parse(JSON.parse((await Body?.transformToString()) ?? '')).outputs.cluster.value;
 }
 
-async function wish(): Promise<unknown> {
+async function readStopRequest(): Promise<unknown> {
   const { launchTemplate, nodes } = await cluster();
   const found = await findImage(clients.ec2Reads, { name: 'consul', version: 'v2' });
   if (found.kind !== 'found') throw new Error(`there is no image to go to: ${JSON.stringify(found)}`);
@@ -92,7 +92,7 @@ async function wish(): Promise<unknown> {
 }
 
 async function onEveryMachine(command: (node: string) => string): Promise<readonly string[]> {
-  const instances = await clusterInstances(clients.ec2Reads, whose);
+  const instances = await listClusterInstances(clients.ec2Reads, whose);
   return Promise.all(
     instances.map(async ({ id, node = '', privateAddress: host = '' }) => {
       const hostKeys = await readHostKeys(clients.ec2Reads, id, { deadlineMs: 60_000 });
@@ -137,7 +137,7 @@ const compilerOptions = {
 };
 
 test('three packages and the program in their README upgrade a cluster, and its data is kept', async () => {
-  const before = (await clusterInstances(clients.ec2Reads, whose)).map(({ id }) => id);
+  const before = (await listClusterInstances(clients.ec2Reads, whose)).map(({ id }) => id);
   const puts = kept.map(([key, value]) => `consul kv put ${key} ${value}`).join(' && ');
   await onEveryMachine((node) => (node === 'consul-1' ? puts : 'true'));
 
@@ -146,7 +146,7 @@ test('three packages and the program in their README upgrade a cluster, and its 
   await writeFile(join(folder, 'package.json'), json(manifest));
   await writeFile(join(folder, 'tsconfig.json'), json({ compilerOptions, files: ['upgrade.ts'] }));
   await writeFile(join(folder, 'upgrade.ts'), await program());
-  await writeFile(join(folder, 'mine.json'), json(await wish()));
+  await writeFile(join(folder, 'mine.json'), json(await readStopRequest()));
   const tools = ['typescript@~6.0.3', '@types/node@^20.19.43'];
   const install = ['install', '--no-audit', '--no-fund', '--loglevel=error', ...tools, ...(await pack())];
   await execa('npm', install, { cwd: folder });
@@ -157,7 +157,7 @@ test('three packages and the program in their README upgrade a cluster, and its 
   expect(ran.all).toContain('{"kind":"finished","outcome":"done","left":[]}');
   expect(ran.exitCode).toBe(0);
 
-  const after = await clusterInstances(clients.ec2Reads, whose);
+  const after = await listClusterInstances(clients.ec2Reads, whose);
   expect(after.map(({ node }) => node).sort()).toEqual(['consul-1', 'consul-2', 'consul-3']);
   expect(after.filter(({ id }) => before.includes(id))).toEqual([]);
   const gets = kept.map(([key]) => `consul kv get -stale ${key}`).join(' && ');

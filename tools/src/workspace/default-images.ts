@@ -26,12 +26,12 @@ export async function buildDefaultImages(cloud: LocalCloud, block: string): Prom
   closeClients(clients);
   for (const image of defaultImages()) {
     const build = ['build', image, '--subnet', made.Subnet?.SubnetId ?? ''];
-    await fromSources('packages/image-builder/src/main.ts', build, env);
+    await runFromSources('packages/image-builder/src/main.ts', build, env);
   }
 }
 
 /** Runs a program of this workspace from its sources. Rejects with its output if it fails. */
-export async function fromSources(
+export async function runFromSources(
   main: string,
   args: readonly string[],
   env: Readonly<Record<string, string>>,

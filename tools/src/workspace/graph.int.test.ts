@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { z } from 'zod';
-import { type ScratchWorkspace, scratchWorkspace } from './scratch.js';
+import { type ScratchWorkspace, createScratchWorkspace } from './scratch.js';
 
 const targetSchema = z.object({
   cache: z.boolean().default(false),
@@ -26,7 +26,7 @@ const manifestSchema = z.object({ devDependencies: z.record(z.string(), z.string
 let scratch: ScratchWorkspace;
 
 beforeAll(async () => {
-  scratch = await scratchWorkspace();
+  scratch = await createScratchWorkspace();
 });
 
 afterAll(async () => {

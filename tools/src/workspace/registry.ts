@@ -47,7 +47,7 @@ export async function startRegistry(): Promise<LocalRegistry> {
     await rm(folder, { recursive: true, force: true });
   };
   try {
-    await answers(url, log);
+    await waitForResponse(url, log);
   } catch (error) {
     await stop();
     throw error;
@@ -70,7 +70,7 @@ function configuration(folder: string): string {
   ].join('\n');
 }
 
-async function answers(url: string, log: string): Promise<void> {
+async function waitForResponse(url: string, log: string): Promise<void> {
   await poll(
     async (signal) => {
       const { ok, status } = await fetch(`${url}/-/ping`, { signal });

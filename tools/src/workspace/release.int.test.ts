@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { z } from 'zod';
 import { nameRepository } from '../release/name-repository.js';
 import { type LocalRegistry, startRegistry } from './registry.js';
-import { plainGit, type ScratchWorkspace, scratchWorkspace } from './scratch.js';
+import { plainGit, type ScratchWorkspace, createScratchWorkspace } from './scratch.js';
 
 const manifest = z.object({ name: z.string(), version: z.string() });
 type Manifest = z.infer<typeof manifest>;
@@ -34,7 +34,7 @@ let roots: ReadonlyMap<string, string>;
 let before: Map<string, Manifest>;
 
 beforeAll(async () => {
-  [scratch, registry] = await Promise.all([scratchWorkspace({ built: true }), startRegistry()]);
+  [scratch, registry] = await Promise.all([createScratchWorkspace({ built: true }), startRegistry()]);
   consumer = await mkdtemp(join(tmpdir(), 'moult-consumer-'));
   roots = await publicRoots();
   before = await publicPackages();

@@ -33,7 +33,7 @@ interface Answer {
  * Copies the files that git tracks or would track. node_modules is hard-linked, which takes seconds instead of a minute. `built` also
  * copies each `dist`, so that only changed sources are recompiled.
  */
-export async function scratchWorkspace({ built = false } = {}): Promise<ScratchWorkspace> {
+export async function createScratchWorkspace({ built = false } = {}): Promise<ScratchWorkspace> {
   // Stay on the file system of node_modules, because hard links cannot cross file systems.
   const parent = join(root, '.moult', 'scratch');
   await mkdir(parent, { recursive: true });

@@ -1,4 +1,4 @@
-import type { Asked } from '@moult/aws/internal';
+import type { PolicyRequest } from '@moult/aws/internal';
 import type { CallRecord } from '@moult/local-cloud/internal';
 import { z } from 'zod';
 import { listEc2Authorizations, type Location, unknownResource } from './ec2-authorizations.js';
@@ -12,7 +12,7 @@ export interface Account extends Location {
  * The authorization requests that AWS derives from a call. All of them must be allowed. Pure.
  * https://docs.aws.amazon.com/service-authorization/latest/reference/reference.html
  */
-export function listAuthorizations(call: CallRecord, account: Account): readonly Asked[] {
+export function listAuthorizations(call: CallRecord, account: Account): readonly PolicyRequest[] {
   switch (call.service) {
     case 'ec2':
       return listEc2Authorizations(call, account);
@@ -46,7 +46,7 @@ const s3Actions: Readonly<Record<string, string>> = {
 function authorizeS3(
   { action, parameters: { Bucket = '', Key, Prefix } }: CallRecord,
   { accountId }: Location,
-): Asked {
+): PolicyRequest {
   const arn = `arn:aws:s3:::${Bucket}${Key === undefined ? '' : `/${Key}`}`;
   return {
     action: `s3:${s3Actions[action] ?? action}`,
@@ -56,7 +56,10 @@ function authorizeS3(
   };
 }
 
-function authorizeSsm({ action, parameters }: CallRecord, { region, accountId }: Location): readonly Asked[] {
+function authorizeSsm(
+  { action, parameters }: CallRecord,
+  { region, accountId }: Location,
+): readonly PolicyRequest[] {
   const { Name, Names, Path, ResourceId, Tags } = parameters;
   const names =
     Names === undefined ? [Name ?? Path ?? ResourceId ?? ''] : z.array(z.string()).parse(JSON.parse(Names));
@@ -72,7 +75,7 @@ function authorizeSsm({ action, parameters }: CallRecord, { region, accountId }:
 function authorizeIam(
   { action, parameters, outcome }: CallRecord,
   { accountId, paths }: Account,
-): readonly Asked[] {
+): readonly PolicyRequest[] {
   const { RoleName, InstanceProfileName, PolicyArn } = parameters;
   const name = InstanceProfileName ?? RoleName;
   if (name === undefined) return [{ action: `iam:${action}`, resource: '*' }];
@@ -81,7 +84,7 @@ function authorizeIam(
   const toArn = (type: string, of: string): string =>
     `arn:aws:iam::${accountId}:${type}${isMissing ? '/' : (paths.get(of) ?? '/')}${of}`;
   const resource = toArn(InstanceProfileName === undefined ? 'role' : 'instance-profile', name);
-  const asked: Asked[] = [
+  const asked: PolicyRequest[] = [
     {
       action: `iam:${action}`,
       resource,
@@ -104,7 +107,7 @@ const route53Actions: Readonly<Record<string, string>> = {
   'POST hostedzone/rrset': 'ChangeResourceRecordSets',
 };
 
-function authorizeRoute53({ action }: CallRecord): Asked {
+function authorizeRoute53({ action }: CallRecord): PolicyRequest {
   const [, method = '', type = '', id = '', part = ''] =
     /^(\w+) \/[\d-]+\/(\w+)\/(\w+)(\/\w+)?/.exec(action) ?? [];
   return {

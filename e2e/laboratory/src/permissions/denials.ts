@@ -1,4 +1,4 @@
-import { allows, type Asked, type EvaluatedPolicy, type PolicyDocument } from '@moult/aws/internal';
+import { allows, type PolicyRequest, type EvaluatedPolicy, type PolicyDocument } from '@moult/aws/internal';
 import type { CallRecord } from '@moult/local-cloud/internal';
 import { listAuthorizations } from './authorizations.js';
 import { type Location, unknownResource } from './ec2-authorizations.js';
@@ -61,7 +61,7 @@ function trackRoles(
   roles.set(`role/${RoleName}`, inline.set(PolicyName, { Version, Statement: statements }));
 }
 
-function isAllowed(policies: readonly EvaluatedPolicy[], asked: Asked): boolean {
+function isAllowed(policies: readonly EvaluatedPolicy[], asked: PolicyRequest): boolean {
   if (exempt.has(asked.action)) return true;
   const Statement = policies
     .flatMap((policy) => policy.Statement)

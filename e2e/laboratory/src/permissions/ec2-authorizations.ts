@@ -1,4 +1,4 @@
-import type { Asked } from '@moult/aws/internal';
+import type { PolicyRequest } from '@moult/aws/internal';
 import type { CallRecord } from '@moult/local-cloud/internal';
 
 /** The account and region of the calls. */
@@ -43,7 +43,7 @@ const createdTypes: Readonly<Record<string, readonly string[]>> = {
 export const unknownResource = '?';
 
 /** The authorization requests of an EC2 call: one for each resource that it uses or creates. Pure. */
-export function listEc2Authorizations(call: CallRecord, location: Location): readonly Asked[] {
+export function listEc2Authorizations(call: CallRecord, location: Location): readonly PolicyRequest[] {
   const action = `ec2:${call.action}`;
   // A deleted resource has no tags, and an association's id does not name its route table.
   const isGone = call.outcome.kind === 'error' && /NotFound/.test(call.outcome.code);
@@ -55,7 +55,7 @@ export function listEc2Authorizations(call: CallRecord, location: Location): rea
 function authorizeExisting(
   { action, parameters, resourceTags = {} }: CallRecord,
   location: Location,
-): readonly Asked[] {
+): readonly PolicyRequest[] {
   return Object.entries(parameters).flatMap(([name, id]) => {
     // A call does not act on the resources in tag values, launch template data and the sources of security group rules.
     if (/^(Tag|LaunchTemplateData|IpPermissions)|ReferencedGroupId$/.test(name)) return [];
@@ -66,7 +66,7 @@ function authorizeExisting(
   });
 }
 
-function authorizeCreated({ action, parameters }: CallRecord, location: Location): readonly Asked[] {
+function authorizeCreated({ action, parameters }: CallRecord, location: Location): readonly PolicyRequest[] {
   const tagged = new Map(
     Object.entries(parameters)
       .filter(([name]) => /^TagSpecification\.\d+\.ResourceType$/.test(name))

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { newAuthority } from '@moult/member-probe/internal/certificates';
+import { createEphemeralAuthority } from '@moult/member-probe/internal/certificates';
 import { MongoClient, type MongoClientOptions } from 'mongodb';
 import type { OwnersCluster } from '../owners-cluster.js';
 
@@ -16,7 +16,7 @@ const keys = '/var/lib/mongodb/keys';
 /** Initiates a replica set that requires a password and a client certificate. Its members are named by their IP addresses. */
 export async function setUpReplicaSet(owner: OwnersCluster): Promise<OwnersReplicaSet> {
   const addresses = Object.values(await owner.nodes()).map(({ address }) => address);
-  const authority = await newAuthority('team', {
+  const authority = await createEphemeralAuthority('team', {
     notBefore: new Date(Date.now() - 3_600_000),
     notAfter: new Date(Date.now() + 365 * 86_400_000),
   });

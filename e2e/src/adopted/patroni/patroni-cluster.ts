@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { newAuthority } from '@moult/member-probe/internal/certificates';
+import { createEphemeralAuthority } from '@moult/member-probe/internal/certificates';
 import { httpTransport, postgresClient } from '@moult/postgres-probe';
 import type { PostgresClient } from '@moult/postgres-probe/internal';
 import type { OwnersCluster } from '../owners-cluster.js';
@@ -29,7 +29,7 @@ const newPassword = (): string => randomBytes(18).toString('hex');
 /** Starts a cluster with Patroni's defaults: asynchronous replication and a `ttl` of 30 s. Its etcd requires client certificates. */
 export async function setUpPatroni(owner: OwnersCluster): Promise<OwnersPatroni> {
   const ips = Object.values(await owner.nodes()).map(({ address }) => address);
-  const authority = await newAuthority('team', {
+  const authority = await createEphemeralAuthority('team', {
     notBefore: new Date(Date.now() - 3_600_000),
     notAfter: new Date(Date.now() + 365 * 86_400_000),
   });

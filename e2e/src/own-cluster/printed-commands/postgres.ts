@@ -1,4 +1,4 @@
-import { askPostgres, leaderOfPostgres } from '@moult/laboratory';
+import { askPostgres, findPostgresPrimary } from '@moult/laboratory';
 import { expect } from 'vitest';
 import type { AdvisedCluster } from '../advised-cluster.js';
 import { data } from '../troubles.js';
@@ -10,7 +10,7 @@ const patronictl = 'runuser -u postgres -- patronictl -c /run/postgres/patroni.j
 async function awaitRemedy({ lab }: AdvisedCluster, subject: string) {
   await using opened = await lab.openForObservation();
   const readRemedies = async () =>
-    (await opened.eyes.driver.look(opened.reach.nodes)).members
+    (await opened.observationPorts.driver.look(opened.reach.nodes)).members
       .flatMap(({ answer }) => answer.problems ?? [])
       .map(({ remedy }) => remedy?.instruction)
       .join('\n');
@@ -32,7 +32,7 @@ const followPatroniAdvice: Scenario = async (cluster) => {
   await cluster.expectHealthy();
 
   await using opened = await lab.openForObservation();
-  const read = async () => (await opened.eyes.driver.look(opened.reach.nodes)).catchUp;
+  const read = async () => (await opened.observationPorts.driver.look(opened.reach.nodes)).catchUp;
   const { node, line } = findCommand((await read())?.remedy ?? '', 'member_slots_ttl');
   await pasteOnNode(cluster, node, line.replace('SECONDS', '9000'));
   await expect.poll(read, slowly).toMatchObject({ windowMs: 9_000_000 });
@@ -41,7 +41,7 @@ const followPatroniAdvice: Scenario = async (cluster) => {
 /** Needs the `wal_level` and the `ignore_slots` of the previous scenario. */
 const followSqlAdvice: Scenario = async (cluster) => {
   const { lab, service } = cluster;
-  const primary = await leaderOfPostgres(lab);
+  const primary = await findPostgresPrimary(lab);
   const standby = (await cluster.listNodes()).find((node) => node !== primary) ?? '';
   const alter = (node: string, change: string) =>
     askPostgres(lab, node, `alter system ${change}; select pg_reload_conf()`);
@@ -82,7 +82,7 @@ const compactLockServer: Scenario = async (cluster) => {
 
 const clearDamagedPages: Scenario = async (cluster) => {
   const { lab } = cluster;
-  const primary = await leaderOfPostgres(lab);
+  const primary = await findPostgresPrimary(lab);
   // VACUUM FULL writes the table without caching its pages, so the next query reads the damaged file.
   const file = await askPostgres(
     lab,
@@ -98,7 +98,7 @@ const clearDamagedPages: Scenario = async (cluster) => {
 
 const rebuildIndexes: Scenario = async (cluster) => {
   const { lab } = cluster;
-  const primary = await leaderOfPostgres(lab);
+  const primary = await findPostgresPrimary(lab);
   // Without this unit, the cluster is like an adopted one, whose leader rebuilds nothing by itself.
   await lab.root(primary, 'systemctl stop postgres-indexes');
   await askPostgres(
@@ -136,7 +136,7 @@ const checkConversion = `sh -c "$(sed '/^case .act in/,$d' /usr/lib/moult/conver
 
 const liftConversionObstacles: Scenario = async (cluster) => {
   const { lab } = cluster;
-  const primary = await leaderOfPostgres(lab);
+  const primary = await findPostgresPrimary(lab);
   const follow = async (subject: string, name = '') => {
     const said = await lab.root(primary, checkConversion);
     expect(said).toContain(subject);

@@ -22,7 +22,7 @@ function undoNodetool(command: string, message: RegExp): Scenario {
 const resizeOplog: Scenario = async (cluster) => {
   await installMongosh(cluster.team);
   await using opened = await cluster.lab.openForObservation();
-  const read = async () => (await opened.eyes.driver.look(opened.reach.nodes)).catchUp;
+  const read = async () => (await opened.observationPorts.driver.look(opened.reach.nodes)).catchUp;
   const before = await read();
   const [, call = ''] = /run "(db\..+)"/.exec(before?.remedy ?? '') ?? [];
   for (const variable of ['MONGODB_URI_1', 'MONGODB_URI_2', 'MONGODB_URI_3']) {

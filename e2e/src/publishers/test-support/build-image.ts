@@ -8,7 +8,7 @@ import {
   readPublisherKey,
   upload,
 } from '@moult/image-builder/internal/build-steps';
-import { checkDefinition, definedCluster, imageDefinition } from '@moult/operator/internal';
+import { checkDefinition, resolveDefinedCluster, buildImageDefinition } from '@moult/operator/internal';
 import { vi } from 'vitest';
 import { createFolder, hash } from './archives.js';
 import type { Layout } from './layout.js';
@@ -35,8 +35,8 @@ export async function defineImage(
   const folder = await createFolder();
   const invocation = { args: [], options: {}, environment: {}, services: listServices(folder), folder };
   const written = checkDefinition({ name: service.name, service, environments: { prod: {} } });
-  const cluster = await definedCluster(invocation, written, 'prod');
-  return imageDefinition(cluster, await loadRecipe(service.name), { folder, substitute });
+  const cluster = await resolveDefinedCluster(invocation, written, 'prod');
+  return buildImageDefinition(cluster, await loadRecipe(service.name), { folder, substitute });
 }
 
 /** Replaces the publisher's key and checksums with the test's. A recipe's pin that differs from the layout's record remains, and fails. */

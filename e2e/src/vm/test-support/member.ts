@@ -20,7 +20,7 @@ import { slowdown } from './disk.js';
 export const identity = { environment: 'vm', cluster: 'etcd', node: 'etcd-1' } as const;
 
 /** Options for `expect.poll`. A boot is the longest wait, and frequent queries would slow the guest down. */
-export const patience = { timeout: 60_000 * slowdown, interval: 3000 };
+export const polling = { timeout: 60_000 * slowdown, interval: 3000 };
 
 const { environment, cluster, node } = identity;
 
@@ -37,12 +37,12 @@ export function extendDeadlines(session: SshSession): SshSession {
 export function completeStep(what: string, step: (call: Call) => Promise<Outcome>): Promise<undefined> {
   return poll(
     async () => {
-      const outcome = await step({ token: what, notAfter: Date.now() + patience.timeout });
+      const outcome = await step({ token: what, notAfter: Date.now() + polling.timeout });
       if (outcome.kind === 'done') return { kind: 'done', value: undefined };
       if (outcome.kind === 'again') return { kind: 'not-yet', because: outcome.because };
       throw new Error(`${what}: ${outcome.kind}: ${outcome.because}`);
     },
-    { what, everyMs: patience.interval, deadlineMs: patience.timeout, isFatal: () => true },
+    { what, everyMs: polling.interval, deadlineMs: polling.timeout, isFatal: () => true },
   );
 }
 
@@ -94,7 +94,7 @@ export class Member {
       ...Object.fromEntries(settings.map(([key, value]) => [`moult:${key}`, value])),
     };
     const userData = `#!/bin/sh\necho AWS_ENDPOINT_URL=${cloud.endpointForMachines(vpcId) ?? ''} >>/etc/environment\n`;
-    const machine = await launchNode(testbed, imageId, tags, { bootMs: patience.timeout, userData });
+    const machine = await launchNode(testbed, imageId, tags, { bootMs: polling.timeout, userData });
     return new Member(testbed, machine, volume, address);
   }
 
@@ -102,7 +102,7 @@ export class Member {
   async reconnect(): Promise<void> {
     await this.session[Symbol.asyncDispose]();
     this.session = extendDeadlines(
-      await dial(this.session.target, { deadlineMs: patience.timeout, everyMs: patience.interval }),
+      await dial(this.session.target, { deadlineMs: polling.timeout, everyMs: polling.interval }),
     );
   }
 
@@ -128,7 +128,7 @@ export class Member {
   async detach(options: { readonly Force?: true } = {}): Promise<void> {
     await this.#ec2.send(new DetachVolumeCommand({ VolumeId: this.volume, ...options }));
     await expect
-      .poll(() => this.#ec2.send(new DescribeVolumesCommand({ VolumeIds: [this.volume] })), patience)
+      .poll(() => this.#ec2.send(new DescribeVolumesCommand({ VolumeIds: [this.volume] })), polling)
       .toMatchObject({ Volumes: [{ State: 'available' }] });
   }
 

@@ -5,7 +5,7 @@ import { startTestbed } from '@moult/guest-files/internal/testbed';
 import { loadDefinition } from '@moult/image-builder';
 import type { BuildResult } from '@moult/image-builder/internal';
 import { command, installedMoult } from '../testing/command-line.js';
-import { packerFolder, requirePacker } from './packer.js';
+import { writePackerFolder, requirePacker } from './packer.js';
 
 const { values } = parseArgs({ options: { rounds: { type: 'string', default: '3' } } });
 const rounds = Number(values.rounds);
@@ -21,7 +21,7 @@ interface Measured {
 await requirePacker();
 await using testbed = await startTestbed();
 
-async function measured(...flags: readonly string[]): Promise<Measured> {
+async function measureBuild(...flags: readonly string[]): Promise<Measured> {
   const began = performance.now();
   const args = ['build', folder, '--json', '--subnet', testbed.subnetId, ...flags];
   const end = await command(testbed, [...installedMoult, 'image', ...args]);
@@ -38,10 +38,10 @@ function median(values: readonly number[]): number {
 const [built, unchanged]: [Measured[], Measured[]] = [[], []];
 const [packer, packerAsking]: [number[], number[]] = [[], []];
 for (let round = 0; round < rounds; round += 1) {
-  const one = await measured('--force');
+  const one = await measureBuild('--force');
   built.push(one);
-  unchanged.push(await measured());
-  await using template = await packerFolder(await loadDefinition(folder), one.result, {
+  unchanged.push(await measureBuild());
+  await using template = await writePackerFolder(await loadDefinition(folder), one.result, {
     place: { endpoint: testbed.cloud.endpoint, region: testbed.cloud.region, subnetId: testbed.subnetId },
     environment: { ...process.env, ...testbed.cloud.env },
     cacheDir: join(testbed.cacheDir, 'moult/sources'),

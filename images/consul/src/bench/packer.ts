@@ -37,7 +37,7 @@ export interface PackerFolder extends AsyncDisposable {
 }
 
 /** Writes the template and the files that it uploads. `cacheDir` holds the downloaded sources, named by checksum. */
-export async function packerFolder(
+export async function writePackerFolder(
   { definition, contents }: LoadedDefinition,
   { sources, base }: Pick<BuildResult, 'sources' | 'base'>,
   given: {

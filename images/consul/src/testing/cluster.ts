@@ -79,12 +79,12 @@ export async function ask<T>(node: TestNode, path: string): Promise<T> {
 /** Polls until the observed value satisfies the predicate. */
 export async function eventually<T>(
   what: string,
-  look: () => Promise<T>,
+  observe: () => Promise<T>,
   satisfies: (value: T) => boolean,
 ): Promise<T> {
   return poll<T>(
     async () => {
-      const value = await look();
+      const value = await observe();
       return satisfies(value)
         ? { kind: 'done', value }
         : { kind: 'not-yet', because: JSON.stringify(value).slice(0, 3000) };

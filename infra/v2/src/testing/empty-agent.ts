@@ -11,7 +11,8 @@ export async function emptyAgent(): Promise<AsyncDisposable & { readonly socket:
   const folder = await mkdtemp(join(tmpdir(), 'moult-agent-'));
   const socket = join(folder, 'socket');
   const agent = spawn('ssh-agent', ['-D', '-a', socket], { stdio: 'ignore' });
-  for (let looks = 0; !existsSync(socket) && looks < 100; looks += 1) await sleep(50);
+  for (let observationCount = 0; !existsSync(socket) && observationCount < 100; observationCount += 1)
+    await sleep(50);
   return {
     socket,
     [Symbol.asyncDispose]: async () => {

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Child, Laboratory, TypedEnd } from '@moult/laboratory';
+import type { Child, Laboratory, CommandEnd } from '@moult/laboratory';
 import { killTerraform, terraformRuns } from './processes.js';
 
 /** When to kill a command's Terraform, and whether to kill the command too. */
@@ -13,11 +13,11 @@ interface TerraformDeath {
 }
 
 /** Runs a command and kills its Terraform. If the kill point is never reached, both run to completion. */
-export async function typedWithTerraformKilled(
+export async function runAndKillTerraform(
   lab: Laboratory,
   command: Parameters<Laboratory['type']>[0],
   death: TerraformDeath,
-): Promise<TypedEnd> {
+): Promise<CommandEnd> {
   let killing: Promise<void> | undefined;
   const end = await lab.type(command, {
     onLine: (line, child) => {

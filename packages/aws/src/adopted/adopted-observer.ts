@@ -1,14 +1,14 @@
 import type { EC2Client } from '@aws-sdk/client-ec2';
 import {
-  type CloudSeen,
-  type DisksSeen,
+  type ObservedCloud,
+  type ObservedDisks,
   errorMessage,
   type Observer,
-  type GuestSeen,
-  type InstanceSeen,
+  type ObservedGuest,
+  type ObservedInstance,
 } from '@moult/rolling-upgrade/internal';
 import { z } from 'zod';
-import { byIds } from '../ec2/by-ids.js';
+import { describeByIds } from '../ec2/by-ids.js';
 import { ownerFilters } from '../ec2/cluster.js';
 import { describeInstances, type InstanceFacts } from '../ec2/instance.js';
 import { describeSnapshots } from '../ec2/snapshots.js';
@@ -36,7 +36,7 @@ export interface RootSessionSource {
 export interface AdoptedObserverOptions {
   readonly ec2Reads: EC2Client;
   readonly site: AdoptedSite;
-  readonly doors: RootSessionSource;
+  readonly sshPool: RootSessionSource;
   /** The run's clock, milliseconds. */
   readonly now: () => number;
   /** Returns the time (ms) that is added to the timeouts of a query to an instance. */
@@ -80,16 +80,20 @@ export class AdoptedObserver implements Observer {
   }
 
   /** Rejects if an EC2 call fails, because a partial observation would look like a cluster without instances. */
-  async cloud(cluster: string, volumes: readonly string[], nodes?: readonly string[]): Promise<CloudSeen> {
+  async cloud(
+    cluster: string,
+    volumes: readonly string[],
+    nodes?: readonly string[],
+  ): Promise<ObservedCloud> {
     const { ec2Reads, site } = this.#parts;
     if (cluster !== site.name) throw new Error(`This observer is for ${site.name}, not for ${cluster}.`);
     const asked = nodes === undefined ? site.nodes : site.nodes.filter(({ name }) => nodes.includes(name));
     const ids = asked.map(({ instance }) => instance);
     const mine = ownerFilters(siteOf(site));
     const [instances, found, snapshots, credentialsEnd] = await Promise.all([
-      byIds('instance-id', ids, (Filters) => describeInstances(ec2Reads, { Filters })),
-      byIds('volume-id', volumes, (Filters) => describeVolumes(ec2Reads, { Filters })),
-      byIds('volume-id', volumes, (Filters) => describeSnapshots(ec2Reads, [...mine, ...Filters])),
+      describeByIds('instance-id', ids, (Filters) => describeInstances(ec2Reads, { Filters })),
+      describeByIds('volume-id', volumes, (Filters) => describeVolumes(ec2Reads, { Filters })),
+      describeByIds('volume-id', volumes, (Filters) => describeSnapshots(ec2Reads, [...mine, ...Filters])),
       this.#credentials.end(),
     ]);
     for (const { root, rootAttachedAt } of instances) {
@@ -106,15 +110,18 @@ export class AdoptedObserver implements Observer {
   }
 
   roundTripMs(): number {
-    return this.#parts.doors.roundTripMs?.() ?? 0;
+    return this.#parts.sshPool.roundTripMs?.() ?? 0;
   }
 
   /** Queries all instances in parallel. An unreachable one is reported as `silent`, with the reason. */
-  guests(instances: readonly string[], roots?: ReadonlyMap<string, string>): Promise<readonly GuestSeen[]> {
-    return Promise.all(instances.map((instance) => this.#guest(instance, roots?.get(instance))));
+  guests(
+    instances: readonly string[],
+    roots?: ReadonlyMap<string, string>,
+  ): Promise<readonly ObservedGuest[]> {
+    return Promise.all(instances.map((instance) => this.#observeGuest(instance, roots?.get(instance))));
   }
 
-  #instance({ id, image, state, because, zone, data }: InstanceFacts): InstanceSeen[] {
+  #instance({ id, image, state, because, zone, data }: InstanceFacts): ObservedInstance[] {
     const node = this.#nodeOf(id)?.name;
     if (node === undefined) return [];
     const ending = data.filter((one) => one.endsWithInstance !== 'no').map((one) => one.volume);
@@ -130,8 +137,8 @@ export class AdoptedObserver implements Observer {
     return this.#parts.extraMs?.() ?? 0;
   }
 
-  async #guest(instance: string, root: string | undefined): Promise<GuestSeen> {
-    const { doors: sshPool, now } = this.#parts;
+  async #observeGuest(instance: string, root: string | undefined): Promise<ObservedGuest> {
+    const { sshPool, now } = this.#parts;
     const at = now();
     try {
       const node = this.#nodeOf(instance);
@@ -170,12 +177,12 @@ export class AdoptedObserver implements Observer {
     node: AdoptedNode,
     { startedEmpty, emptyUnit = node.unit ?? this.#parts.site.unit, ...status }: z.infer<typeof statusSchema>,
     root: string | undefined,
-  ): GuestSeen['answer'] {
+  ): ObservedGuest['answer'] {
     const { fit, service, dataOn, given, disks, awaitsFiles, ...faults } = status;
     const { name, volume } = node;
     const isMounted = dataOn === volume;
     const on = dataOn === 'root' ? (root ?? dataOn) : dataOn;
-    const seen: DisksSeen = disks;
+    const seen: ObservedDisks = disks;
     return {
       kind: 'answered',
       imageTest: fit,

@@ -17,10 +17,10 @@ const scope = {
 };
 const policy = adoptedPolicy(scope);
 
-const may = (action: string, thing: string, context: Readonly<Record<string, string>> = {}): boolean =>
+const may = (action: string, resource: string, context: Readonly<Record<string, string>> = {}): boolean =>
   allows(policy, {
     action: `ec2:${action}`,
-    resource: `arn:aws:ec2:eu-central-1:${thing.startsWith('snapshot') ? '' : '123456789012'}:${thing}`,
+    resource: `arn:aws:ec2:eu-central-1:${resource.startsWith('snapshot') ? '' : '123456789012'}:${resource}`,
     context,
   });
 
@@ -38,17 +38,17 @@ test.each([
   ['DetachVolume', 'volume/vol-data', false],
   ['DeleteSnapshot', 'snapshot/snap-1', false],
   ['CreateTags', 'snapshot/snap-1', false],
-])('%s on %s: %j', (action, thing, isAllowed) => {
-  expect(may(action, thing)).toBe(isAllowed);
+])('%s on %s: %j', (action, resource, isAllowed) => {
+  expect(may(action, resource)).toBe(isAllowed);
 });
 
 test.each(['DeleteSnapshot snapshot/snap-1', 'DeleteVolume volume/vol-root'])(
   '%s: only on resources with this cluster’s tags',
   (what) => {
-    const [action = '', thing = ''] = what.split(' ');
-    expect(may(action, thing, ours)).toBe(true);
+    const [action = '', resource = ''] = what.split(' ');
+    expect(may(action, resource, ours)).toBe(true);
     const other = { ...ours, 'aws:ResourceTag/moult:cluster': 'other' };
-    expect(may(action, thing, other)).toBe(false);
+    expect(may(action, resource, other)).toBe(false);
   },
 );
 

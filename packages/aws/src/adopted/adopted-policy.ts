@@ -32,13 +32,13 @@ export interface AdoptedScope {
  */
 export function adoptedPolicy(scope: AdoptedScope): PolicyDocument {
   const { partition, account, region, site } = scope;
-  const thing = (type: string, id: string, owner = account): string =>
+  const formatArn = (type: string, id: string, owner = account): string =>
     `arn:${partition}:ec2:${region}:${owner}:${type}/${id}`;
   const tags = { [tagKeys.environment]: adoptedEnvironment, [tagKeys.cluster]: site.name };
   const tagged = (key: string): Readonly<Record<string, string>> =>
     Object.fromEntries(Object.entries(tags).map(([name, value]) => [`${key}/${name}`, value]));
-  const volumes = [thing('volume', '*')];
-  const snapshots = thing('snapshot', '*', '');
+  const volumes = [formatArn('volume', '*')];
+  const snapshots = formatArn('snapshot', '*', '');
   const statements: readonly Omit<Statement, 'Effect'>[] = [
     {
       Sid: 'Look',
@@ -51,9 +51,9 @@ export function adoptedPolicy(scope: AdoptedScope): PolicyDocument {
       // Root volume replacement is allowed only on the cluster's instances. IAM also requires permission on the task, and on the volumes,
       // images and snapshots that it uses or creates.
       Resource: [
-        ...site.nodes.map(({ instance }) => thing('instance', instance)),
-        ...['replace-root-volume-task', 'volume'].map((type) => thing(type, '*')),
-        ...['image', 'snapshot'].map((type) => thing(type, '*', '')),
+        ...site.nodes.map(({ instance }) => formatArn('instance', instance)),
+        ...['replace-root-volume-task', 'volume'].map((type) => formatArn(type, '*')),
+        ...['image', 'snapshot'].map((type) => formatArn(type, '*', '')),
       ],
     },
     { Sid: 'Keep', Action: ['ec2:CreateSnapshot'], Resource: volumes },
@@ -68,7 +68,7 @@ export function adoptedPolicy(scope: AdoptedScope): PolicyDocument {
     {
       Sid: 'TagWhatIsMade',
       Action: ['ec2:CreateTags'],
-      Resource: [snapshots, thing('replace-root-volume-task', '*')],
+      Resource: [snapshots, formatArn('replace-root-volume-task', '*')],
       // Snapshots may be tagged only at creation. Deletion is authorized by tag, so tagging existing snapshots would allow deleting them.
       Condition: { Null: { 'ec2:CreateAction': 'false' } },
     },

@@ -98,7 +98,7 @@ export class AdoptedGuests implements Guests {
   }
 
   async #act(what: NodeAction, call: Call): Promise<Outcome> {
-    const { site, doors: sshPool, now } = this.#parts;
+    const { site, sshPool, now } = this.#parts;
     const { instance, root, script, more } = what;
     const node = site.nodes.find((one) => one.instance === instance);
     if (node === undefined)

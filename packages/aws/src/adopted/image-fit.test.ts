@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { instanceAnswer } from '../testing/answers.js';
 import { scriptedEc2 } from '../testing/scripted-ec2.js';
-import { type ImageFit, type InstanceFit, instancesFit, unfitFor } from './image-fit.js';
+import { type ImageFit, type InstanceFit, readInstanceRequirements, unfitFor } from './image-fit.js';
 
 const image: ImageFit = {
   kind: 'found',
@@ -29,6 +29,8 @@ test('an image without a reported root volume size is accepted', () => {
 test('an instance is known by its node’s name and the size of its root volume', async () => {
   const volume = '<volumeSet><item><volumeId>vol-root</volumeId><size>20</size></item></volumeSet>';
   const { ec2 } = scriptedEc2({ DescribeInstances: [instanceAnswer()], DescribeVolumes: [volume] });
-  const nodes = [{ name: 'kv-1', instance: 'i-1' }] as unknown as Parameters<typeof instancesFit>[1]['nodes'];
-  expect(await instancesFit(ec2, { nodes })).toMatchObject([{ ...instance, rootGiB: 20 }]);
+  const nodes = [{ name: 'kv-1', instance: 'i-1' }] as unknown as Parameters<
+    typeof readInstanceRequirements
+  >[1]['nodes'];
+  expect(await readInstanceRequirements(ec2, { nodes })).toMatchObject([{ ...instance, rootGiB: 20 }]);
 });

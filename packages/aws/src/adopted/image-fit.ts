@@ -48,13 +48,13 @@ interface NoImage {
 }
 
 /** Finds an image by its id, by its name (the account's newest match; `*` is a wildcard), or through an SSM parameter that holds its id. */
-export async function imageNamed(
+export async function findNamedImage(
   clients: Pick<Clients, 'ec2Reads' | 'ssm'>,
   said: string,
 ): Promise<ImageFit | NoImage> {
   const wanted = said.trim();
   const name = wanted.replace(/^ssm:/, '');
-  const id = /^(ssm:|\/)/.test(wanted) ? await parameter(clients, name) : wanted;
+  const id = /^(ssm:|\/)/.test(wanted) ? await readImageParameter(clients, name) : wanted;
   if (id === null) return { kind: 'none', because: `The SSM parameter ${name} has no image id.` };
   const which = /^ami-[0-9a-f]+$/.test(id)
     ? { Filters: [{ Name: 'image-id', Values: [id] }], IncludeDeprecated: true }
@@ -99,7 +99,7 @@ export function unfitFor(image: ImageFit, instances: readonly InstanceFit[]): re
 }
 
 /** Reads the properties of a cluster's instances that an image must be compatible with. */
-export async function instancesFit(
+export async function readInstanceRequirements(
   ec2: EC2Client,
   { nodes }: Pick<AdoptedSite, 'nodes'>,
 ): Promise<readonly InstanceFit[]> {
@@ -141,7 +141,7 @@ function fitOf(found: Ec2Image & { readonly ImageId: string }): ImageFit {
   };
 }
 
-async function parameter({ ssm }: Pick<Clients, 'ssm'>, name: string): Promise<string | null> {
+async function readImageParameter({ ssm }: Pick<Clients, 'ssm'>, name: string): Promise<string | null> {
   const { Parameter } = await ssm.send(new GetParameterCommand({ Name: name }));
   const value = Parameter?.Value?.trim() ?? '';
   return /^ami-[0-9a-f]+$/.test(value) ? value : null;

@@ -22,8 +22,8 @@ const site = { name: 'books', unit: 'ledger', leaveCommand: ['ledgerctl', 'resig
 test.each<[string, (sessions: RootSessionSource) => Promise<unknown>]>([
   [
     'an upgrade',
-    (doors) =>
-      new AdoptedGuests({ site, doors, now: () => 0 }).stopService(
+    (sshPool) =>
+      new AdoptedGuests({ site, sshPool, now: () => 0 }).stopService(
         { instance: 'i-1' } as EffectOf<'stop-service'>,
         { notAfter: Infinity } as Call,
       ),

@@ -36,7 +36,7 @@ test.each([
   } as unknown as SshSession;
   const parts = {
     site,
-    doors: { open: () => Promise.resolve(session), drop: () => undefined },
+    sshPool: { open: () => Promise.resolve(session), drop: () => undefined },
     now: () => 0,
   };
   await new AdoptedGuests(parts).stopService(

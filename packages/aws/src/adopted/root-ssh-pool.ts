@@ -30,7 +30,8 @@ export class RootSshPool implements AsyncDisposable {
 
   /** Opens a session to the system on this root volume (default: the last one observed). Rejects if the login fails. */
   async open(instance: string, limitMs: number, root?: string): Promise<SshSession> {
-    const on = root ?? this.#open.get(instance)?.root ?? (await rootOf(this.#parts.ec2Reads, instance));
+    const on =
+      root ?? this.#open.get(instance)?.root ?? (await findRootVolume(this.#parts.ec2Reads, instance));
     const sshPool = this.#to(instance, on);
     try {
       const session = await sshPool.open(instance, limitMs);
@@ -66,7 +67,7 @@ export class RootSshPool implements AsyncDisposable {
     void known?.sshPool[Symbol.asyncDispose]();
     const { ec2Reads, pins } = this.#parts;
     const own: Pins = {
-      keysOf: () => keysOf(ec2Reads, pins, { instance, root }),
+      keysOf: () => readPinnedKeys(ec2Reads, pins, { instance, root }),
       // Keys are pinned only after a login has proved that the instance has them.
       pin: (_, keys) => Promise.resolve(keys),
     };
@@ -82,7 +83,7 @@ export class RootSshPool implements AsyncDisposable {
   }
 }
 
-async function rootOf(ec2: EC2Client, instance: string): Promise<string> {
+async function findRootVolume(ec2: EC2Client, instance: string): Promise<string> {
   const { root } = await describeInstance(ec2, instance);
   if (root === undefined) throw new Error(`${instance} has no root volume`);
   return root;
@@ -94,7 +95,7 @@ const volumesSchema = z.array(z.object({ SnapshotId: z.string().optional() }));
  * The pinned SSH host keys of a root volume. A volume created from Moult's snapshot, or from an image of the same instance, inherits the
  * original volume's keys, because the console may not show them again. From any other source, cloud-init generates new keys.
  */
-async function keysOf(
+async function readPinnedKeys(
   ec2: EC2Client,
   pins: Pins,
   { instance, root }: { readonly instance: string; readonly root: string },

@@ -23,7 +23,7 @@ const login = newLoginKey('operator');
 
 let cloud: LocalCloud;
 let clients: Clients;
-let doors: RootSshPool;
+let sshPool: RootSshPool;
 let subject: RootsSubject;
 
 beforeAll(async () => {
@@ -43,7 +43,7 @@ beforeAll(async () => {
     }),
   );
   const instance = Instances[0]?.InstanceId ?? '';
-  doors = new RootSshPool({
+  sshPool = new RootSshPool({
     ec2Reads,
     pins: new S3Pins(s3, { bucket, prefix: 'pins/' }),
     login: { user: 'admin', auth: { kind: 'key', privateKey: login.privateKey } },
@@ -75,11 +75,11 @@ beforeAll(async () => {
           snapshots: [],
           tasks: [],
         });
-        const session = await doors.open(instance, 5_000, attached[0]?.volume ?? '');
+        const session = await sshPool.open(instance, 5_000, attached[0]?.volume ?? '');
         const { ended, stdout } = await session
           .exec(command, { deadlineMs: 5_000 })
           .catch((error: unknown) => {
-            doors.drop(instance);
+            sshPool.drop(instance);
             throw error;
           });
         return ended.kind === 'exited'
@@ -135,7 +135,7 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  await doors[Symbol.asyncDispose]();
+  await sshPool[Symbol.asyncDispose]();
   closeClients(clients);
   await cloud[Symbol.asyncDispose]();
 });

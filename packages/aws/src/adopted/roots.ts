@@ -10,14 +10,14 @@ import type {
   Call,
   EffectOf,
   Outcome,
-  RootsAsked,
-  RootsSeen,
-  RootTaskSeen,
+  RootsQuery,
+  ObservedRoots,
+  ObservedRootTask,
 } from '@moult/rolling-upgrade/internal';
 import { z } from 'zod';
 import { failureOf, errorLine } from '../calls/failure-of.js';
 import { fenced } from '../calls/fence.js';
-import { byIds } from '../ec2/by-ids.js';
+import { describeByIds } from '../ec2/by-ids.js';
 import { ownerTags } from '../ec2/cluster.js';
 import { describeInstances } from '../ec2/instance.js';
 import type { Ec2Parts } from '../ec2/machines.js';
@@ -45,12 +45,12 @@ export class Ec2Roots implements Roots {
     this.#snapshots = new Snapshots(this.#parts, { keepSnapshotsMs, per: 'attempt' });
   }
 
-  async look({ instances, volumes, snapshots, tasks }: RootsAsked): Promise<RootsSeen> {
+  async look({ instances, volumes, snapshots, tasks }: RootsQuery): Promise<ObservedRoots> {
     const { ec2Reads } = this.#parts;
     const [found, kept, taken, begun] = await Promise.all([
-      byIds('instance-id', instances, (Filters) => describeInstances(ec2Reads, { Filters })),
-      byIds('volume-id', volumes, (Filters) => describeVolumes(ec2Reads, { Filters })),
-      byIds('snapshot-id', snapshots, (Filters) => describeSnapshots(ec2Reads, Filters)),
+      describeByIds('instance-id', instances, (Filters) => describeInstances(ec2Reads, { Filters })),
+      describeByIds('volume-id', volumes, (Filters) => describeVolumes(ec2Reads, { Filters })),
+      describeByIds('snapshot-id', snapshots, (Filters) => describeSnapshots(ec2Reads, Filters)),
       // List the replacement tasks by instance and not by task id, so that a task that is not visible yet causes no error.
       tasks.length === 0 ? [] : listRootTasks(ec2Reads, instances),
     ]);
@@ -156,7 +156,7 @@ const states = {
   'failed-detached': 'failed-detached',
 } as const;
 
-const taskSchema: z.ZodType<RootTaskSeen> = z
+const taskSchema: z.ZodType<ObservedRootTask> = z
   .object({
     ReplaceRootVolumeTaskId: z.string(),
     InstanceId: z.string(),
@@ -172,8 +172,8 @@ const taskSchema: z.ZodType<RootTaskSeen> = z
 export async function listRootTasks(
   ec2: EC2Client,
   instances: readonly string[],
-): Promise<readonly RootTaskSeen[]> {
-  const found: RootTaskSeen[] = [];
+): Promise<readonly ObservedRootTask[]> {
+  const found: ObservedRootTask[] = [];
   const which = { Filters: [{ Name: 'instance-id', Values: [...instances] }] };
   for await (const page of paginateDescribeReplaceRootVolumeTasks({ client: ec2 }, which)) {
     for (const task of page.ReplaceRootVolumeTasks ?? []) found.push(taskSchema.parse(task));

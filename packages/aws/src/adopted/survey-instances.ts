@@ -51,7 +51,7 @@ export async function surveyInstances(
           instanceType: own?.InstanceType ?? '',
           keyPair: own?.KeyName ?? null,
           rootIsLocal: own?.RootDeviceType === 'instance-store',
-          userData: await userDataOf(ec2, facts.id),
+          userData: await readUserData(ec2, facts.id),
         };
       }),
   );
@@ -84,7 +84,7 @@ async function describeMore(
   return found;
 }
 
-async function userDataOf(ec2: EC2Client, id: string): Promise<Uint8Array | null> {
+async function readUserData(ec2: EC2Client, id: string): Promise<Uint8Array | null> {
   const asked = new DescribeInstanceAttributeCommand({ InstanceId: id, Attribute: 'userData' });
   const { UserData } = await ec2.send(asked);
   const text = UserData?.Value ?? '';

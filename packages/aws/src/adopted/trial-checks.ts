@@ -31,7 +31,7 @@ export async function packNodeFiles(sshPool: RootSessionSource, node: AdoptedNod
 }
 
 /** The image's files on a trial instance that the files copied from the node would overwrite. Rejects if the instance does not answer. */
-export async function overwrittenFiles(
+export async function listOverwrittenFiles(
   sshPool: RootSessionSource,
   node: AdoptedNode,
 ): Promise<readonly string[]> {

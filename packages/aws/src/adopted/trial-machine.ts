@@ -57,7 +57,7 @@ export interface TrialMachine {
  */
 export async function makeTrialMachine(request: TrialRequest): Promise<TrialMachine> {
   const { ec2Reads, node, snapshot } = request;
-  const like = await instanceOf(request);
+  const like = await describeModelInstance(request);
   const volumes = otherVolumes(like);
   const device = volumes.find(({ id }) => id === node.volume)?.DeviceName ?? '';
   const copies = await Promise.all(
@@ -67,7 +67,7 @@ export async function makeTrialMachine(request: TrialRequest): Promise<TrialMach
     }),
   );
   const instance = await launch(request, like, copies);
-  const volume = await waited(request, `${instance} with its data`, async () => {
+  const volume = await waitForTrial(request, `${instance} with its data`, async () => {
     const which = { Filters: [{ Name: 'instance-id', Values: [instance] }] };
     const [seen] = await describeInstances(ec2Reads, which);
     const found = seen?.data.find((one) => one.device === device)?.volume;
@@ -80,7 +80,7 @@ export async function makeTrialMachine(request: TrialRequest): Promise<TrialMach
 
 /** Boots an image like {@link makeTrialMachine}, but with a root volume only. Returns the instance's id. */
 export async function makeMachineWithoutData(request: TrialRequest): Promise<string> {
-  const like = await instanceOf(request);
+  const like = await describeModelInstance(request);
   // An image created from a member also has block device mappings for that member's data volumes, which this launch must leave out.
   return launch(
     request,
@@ -115,7 +115,7 @@ async function launch(request: TrialRequest, like: Instance, devices: BlockDevic
       MaxCount: 1,
       ...network,
       KeyName: like.KeyName,
-      UserData: trialUserData(await userDataOf(request.ec2Reads, request.node.instance)),
+      UserData: trialUserData(await readUserData(request.ec2Reads, request.node.instance)),
       MetadataOptions: { HttpTokens: like.MetadataOptions?.HttpTokens ?? 'optional' },
       BlockDeviceMappings: devices,
       TagSpecifications: tagged(['instance', 'volume'], tags),
@@ -127,8 +127,12 @@ async function launch(request: TrialRequest, like: Instance, devices: BlockDevic
 /** The EBS settings of the trial instance's copies of a node's volumes. */
 const ends = { VolumeType: 'gp3', DeleteOnTermination: true } as const;
 
-function waited<T>({ signal }: TrialRequest, what: string, look: () => Promise<PollResult<T>>): Promise<T> {
-  return poll(look, { what, everyMs: 1_000, deadlineMs: 1_800_000, signal });
+function waitForTrial<T>(
+  { signal }: TrialRequest,
+  what: string,
+  observe: () => Promise<PollResult<T>>,
+): Promise<T> {
+  return poll(observe, { what, everyMs: 1_000, deadlineMs: 1_800_000, signal });
 }
 
 function tagged(types: readonly ResourceType[], tags: TrialRequest['tags']) {
@@ -136,7 +140,7 @@ function tagged(types: readonly ResourceType[], tags: TrialRequest['tags']) {
   return types.map((type) => ({ ResourceType: type, Tags }));
 }
 
-async function instanceOf({ ec2Reads, node }: TrialRequest): Promise<Instance> {
+async function describeModelInstance({ ec2Reads, node }: TrialRequest): Promise<Instance> {
   const which = { InstanceIds: [node.instance] };
   const { Reservations = [] } = await ec2Reads.send(new DescribeInstancesCommand(which));
   const [found] = Reservations.flatMap(({ Instances = [] }) => Instances);
@@ -145,7 +149,7 @@ async function instanceOf({ ec2Reads, node }: TrialRequest): Promise<Instance> {
 }
 
 /** An instance's user data in base64, if it has any. */
-export async function userDataOf(ec2Reads: EC2Client, instance: string): Promise<string | undefined> {
+export async function readUserData(ec2Reads: EC2Client, instance: string): Promise<string | undefined> {
   const asked = { InstanceId: instance, Attribute: 'userData' } as const;
   return (await ec2Reads.send(new DescribeInstanceAttributeCommand(asked))).UserData?.Value;
 }
@@ -161,8 +165,8 @@ async function createTrialGroup(request: TrialRequest, like: Instance): Promise<
       TagSpecifications: tagged(['security-group'], tags),
     }),
   );
-  await waited(request, `the security group ${GroupId}`, async () => {
-    const [made] = await groupsOf(ec2Reads, [GroupId]);
+  await waitForTrial(request, `the security group ${GroupId}`, async () => {
+    const [made] = await describeGroups(ec2Reads, [GroupId]);
     if (made === undefined) return { kind: 'not-yet', because: 'it is not visible' };
     // EC2 gives every new group an allow-all egress rule for IPv4, and for IPv6 if the VPC has it.
     const { IpPermissionsEgress: out = [] } = made;
@@ -170,7 +174,7 @@ async function createTrialGroup(request: TrialRequest, like: Instance): Promise<
     return { kind: 'done', value: undefined };
   });
   const ids = (like.SecurityGroups ?? []).flatMap((one) => one.GroupId ?? []);
-  const ways = (await groupsOf(ec2Reads, ids)).flatMap(({ IpPermissions = [] }) =>
+  const ways = (await describeGroups(ec2Reads, ids)).flatMap(({ IpPermissions = [] }) =>
     IpPermissions.flatMap(sshRules),
   );
   if (ways.length > 0)
@@ -179,7 +183,7 @@ async function createTrialGroup(request: TrialRequest, like: Instance): Promise<
 }
 
 /** Describes security groups by id. It uses a filter, so that a group that is not visible yet causes no error. */
-async function groupsOf(ec2Reads: EC2Client, ids: string[]): Promise<readonly SecurityGroup[]> {
+async function describeGroups(ec2Reads: EC2Client, ids: string[]): Promise<readonly SecurityGroup[]> {
   const which = { Filters: [{ Name: 'group-id', Values: ids }] };
   return (await ec2Reads.send(new DescribeSecurityGroupsCommand(which))).SecurityGroups ?? [];
 }

@@ -12,13 +12,13 @@ const scope = {
 
 const may = (
   action: string,
-  thing: string,
+  resource: string,
   { key, of = '_adopted-check-kv' }: { readonly key?: 'Request' | 'Resource'; readonly of?: string } = {},
   checksImages = true,
 ): boolean =>
   allows(adoptedPolicy({ ...scope, ...(checksImages ? { checksImages } : {}) }), {
     action: `ec2:${action}`,
-    resource: `arn:aws:ec2:eu-central-1:${/^(image|snapshot)/.test(thing) ? '' : '123456789012'}:${thing}`,
+    resource: `arn:aws:ec2:eu-central-1:${/^(image|snapshot)/.test(resource) ? '' : '123456789012'}:${resource}`,
     context: key === undefined ? {} : { [`aws:${key}Tag/moult:environment`]: of },
   });
 
@@ -38,24 +38,24 @@ test.each([
   ['DeleteVolume', 'volume/vol-1', 'Resource'],
 ] as const)(
   '%s on %s: only with the trial’s tag, and a copy of the data only for check-image',
-  (action, thing, key) => {
-    expect(may(action, thing, { key })).toBe(true);
-    expect(may(action, thing, { key, of: '_adopted-check-other' })).toBe(false);
-    expect(may(action, thing)).toBe(false);
-    const copiesData = thing.startsWith('snapshot') && action !== 'DeleteSnapshot';
-    expect(may(action, thing, { key }, false)).toBe(!copiesData);
+  (action, resource, key) => {
+    expect(may(action, resource, { key })).toBe(true);
+    expect(may(action, resource, { key, of: '_adopted-check-other' })).toBe(false);
+    expect(may(action, resource)).toBe(false);
+    const copiesData = resource.startsWith('snapshot') && action !== 'DeleteSnapshot';
+    expect(may(action, resource, { key }, false)).toBe(!copiesData);
   },
 );
 
 // Safety rule: otherwise the operator could read other people's snapshots by launching an instance from them.
 test.each(['security-group/sg-1', 'snapshot/snap-1'])(
   'tagging the new instance does not allow it to use another %s',
-  (thing) => expect(may('RunInstances', thing, { key: 'Request' })).toBe(false),
+  (resource) => expect(may('RunInstances', resource, { key: 'Request' })).toBe(false),
 );
 
 test.each(['image/ami-1', 'key-pair/ops', 'subnet/subnet-1', 'network-interface/eni-1'])(
   'a trial machine may have %s',
-  (thing) => expect(may('RunInstances', thing)).toBe(true),
+  (resource) => expect(may('RunInstances', resource)).toBe(true),
 );
 
 test('alarms may be read only if checks name some', () => {
@@ -67,7 +67,7 @@ test('alarms may be read only if checks name some', () => {
 test.each([
   ['ec2:RunInstances', 'subnet/subnet-1'],
   ['ec2:CreateSecurityGroup', 'vpc/vpc-1'],
-])('%s may use %s of another account', (action, thing) => {
-  const resource = `arn:aws:ec2:eu-central-1:999999999999:${thing}`;
+])('%s may use %s of another account', (action, item) => {
+  const resource = `arn:aws:ec2:eu-central-1:999999999999:${item}`;
   expect(allows(adoptedPolicy({ ...scope, checksImages: true }), { action, resource })).toBe(true);
 });

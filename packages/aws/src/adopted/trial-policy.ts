@@ -9,7 +9,7 @@ export function trialEnvironment(cluster: string): string {
 }
 
 /** The read-only actions that find leftovers of an earlier trial. */
-const looks = [
+const readActions = [
   'InternetGateways',
   'KeyPairs',
   'LaunchTemplates',
@@ -18,7 +18,7 @@ const looks = [
   'SecurityGroups',
   'Subnets',
   'Vpcs',
-].map((things) => `ec2:Describe${things}`);
+].map((resources) => `ec2:Describe${resources}`);
 
 /**
  * The IAM statements for trials: launch an instance with its own security group, and delete resources with the trial's tag. For
@@ -43,7 +43,7 @@ export function trialStatements({
   const made = any('instance', 'security-group', 'snapshot', 'volume');
   const inputs = any('security-group', ...(checksImages === true ? ['snapshot'] : []));
   return [
-    { Sid: 'TrialLook', Action: looks, Resource: ['*'] },
+    { Sid: 'TrialLook', Action: readActions, Resource: ['*'] },
     // Two statements, because a combined one would let RunInstances use any existing security group or snapshot.
     {
       Sid: 'TrialMake',

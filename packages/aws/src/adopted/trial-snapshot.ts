@@ -29,7 +29,7 @@ export async function takeTrialSnapshot(parts: SnapshotParts, volume: string): P
     said = line;
   };
   const what = `the snapshot of ${volume}`;
-  const patience = {
+  const polling = {
     ...parts,
     what,
     everyMs: 2_000,
@@ -37,7 +37,7 @@ export async function takeTrialSnapshot(parts: SnapshotParts, volume: string): P
     wholeMs: longestSnapshotMs,
     tell,
   };
-  const failure = await poll(() => endOf(parts.ec2Reads, SnapshotId, volume), patience);
+  const failure = await poll(() => endOf(parts.ec2Reads, SnapshotId, volume), polling);
   if (failure !== null) throw new Error(`Snapshot ${SnapshotId} of ${volume} failed: ${failure}.`);
   return SnapshotId;
 }

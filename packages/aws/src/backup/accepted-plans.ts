@@ -11,7 +11,10 @@ export interface AcceptedPlan {
 }
 
 /** The plans of all runs of a cluster, oldest first. Reads only the first entry of each journal. */
-export async function acceptedPlans(s3: S3Client, records: ObjectLocation): Promise<readonly AcceptedPlan[]> {
+export async function readAcceptedPlans(
+  s3: S3Client,
+  records: ObjectLocation,
+): Promise<readonly AcceptedPlan[]> {
   const journals = new Objects(s3, { ...records, prefix: `${records.prefix}journal/` });
   const found: AcceptedPlan[] = [];
   for (const key of (await listObjects(s3, journals.place)).filter((one) => /\/0+\.json$/.test(one))) {

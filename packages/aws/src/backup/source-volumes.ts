@@ -18,13 +18,13 @@ import { removeResource } from '../environment/remove-resource.js';
 import { DeadlinePassed, poll, type PollOptions } from '../wait/poll.js';
 
 /** The polling interval and timeout (ms) for creating, attaching or detaching a volume, which normally takes seconds. */
-const patience = { everyMs: 1_000, deadlineMs: 300_000 };
+const polling = { everyMs: 1_000, deadlineMs: 300_000 };
 
 /** The highest rate (MiB/s) at which EBS loads a snapshot: https://docs.aws.amazon.com/ebs/latest/userguide/initalize-volume.html */
 export const initializationMiBps = 300;
 
 /** EC2 updates the progress about every five minutes, so a load has stalled after 15 without any. 16 TiB take 16 hours. */
-const loadPatience = { everyMs: 3_000, deadlineMs: 900_000, wholeMs: 24 * 3_600_000 };
+const loadPolling = { everyMs: 3_000, deadlineMs: 900_000, wholeMs: 24 * 3_600_000 };
 
 /** Temporary volumes from which nodes read a snapshot. They are found by their tag, so a killed command's volumes are reused or removed. */
 export class SourceVolumes {
@@ -55,7 +55,7 @@ export class SourceVolumes {
           ? { kind: 'done', value: VolumeId }
           : { kind: 'not-yet', because: `it is ${now}` };
       },
-      { ...patience, what: `a volume of ${snapshot} on ${instance}` },
+      { ...polling, what: `a volume of ${snapshot} on ${instance}` },
     );
   }
 
@@ -77,7 +77,7 @@ export class SourceVolumes {
         if (InitializationType !== 'provisioned-rate') return { kind: 'done', value: 'unknown' };
         return { kind: 'not-yet', because: `${String(Progress)} %` };
       },
-      { ...loadPatience, ...options, what: `${volume} to load its snapshot` },
+      { ...loadPolling, ...options, what: `${volume} to load its snapshot` },
     ).catch((error: unknown) => {
       const isDenied = error instanceof Error && error.name === 'UnauthorizedOperation';
       if (isDenied || error instanceof DeadlinePassed) return 'unknown';

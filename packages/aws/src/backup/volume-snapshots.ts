@@ -31,7 +31,7 @@ const snapshotSchema = z.object({
 });
 
 /** Lists a cluster's snapshots of data volumes. */
-export async function volumeSnapshots(
+export async function listVolumeSnapshots(
   ec2: EC2Client,
   cluster: Pick<ClusterSite, 'cluster' | 'environment'>,
 ): Promise<readonly VolumeSnapshot[]> {

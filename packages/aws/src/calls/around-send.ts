@@ -15,7 +15,7 @@ interface Stacked {
  * Adds middleware around each attempt to send a command. It runs after credentials are resolved and the request is signed, and before the
  * response is parsed. Middleware with the same name is replaced.
  */
-export function aroundSend(command: object, name: string, around: (next: Send) => Send): void {
+export function wrapSend(command: object, name: string, around: (next: Send) => Send): void {
   (command as Stacked).middlewareStack.add(around, {
     step: 'deserialize',
     priority: 'high',

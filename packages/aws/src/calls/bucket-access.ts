@@ -32,7 +32,7 @@ export function withBucketAccess(s3: S3Client): S3Client {
         return send(known)
           .catch(async (error: unknown) => {
             if (known !== undefined || !mayNeedHeader(error, input)) throw error;
-            const encryption = await defaultEncryption(s3, Bucket);
+            const encryption = await readDefaultEncryption(s3, Bucket);
             // Remember the encryption header only if the retry succeeds, so that a bucket policy that is fixed meanwhile takes effect in
             // the same run.
             const result = await send(encryption);
@@ -65,7 +65,7 @@ function mayNeedHeader(error: unknown, { ServerSideEncryption, Body = '' }: Obje
 }
 
 /** The bucket's default encryption. Without permission to read it, returns S3's own default, which Terraform's backend also sends. */
-async function defaultEncryption(s3: S3Client, Bucket: string): Promise<Encryption> {
+async function readDefaultEncryption(s3: S3Client, Bucket: string): Promise<Encryption> {
   const answer = await s3.send(new GetBucketEncryptionCommand({ Bucket })).catch((error: unknown) => {
     const isAbsent =
       error instanceof Error && error.name === 'ServerSideEncryptionConfigurationNotFoundError';

@@ -1,5 +1,5 @@
 import type { Call } from '@moult/rolling-upgrade/internal';
-import { aroundSend } from './around-send.js';
+import { wrapSend } from './around-send.js';
 
 /** The lease expired before a call could be sent, so another runner may be active. */
 export class LeaseEnded extends Error {
@@ -22,7 +22,7 @@ export function fenced<Command extends object>(
   now: () => number,
 ): Command {
   let sent: 'yes' | 'no' = 'no';
-  aroundSend(command, 'moult-lease-fence', (next) => async (args) => {
+  wrapSend(command, 'moult-lease-fence', (next) => async (args) => {
     if (now() >= call.notAfter) throw new LeaseEnded(sent);
     sent = 'yes';
     return next(args);

@@ -1,4 +1,4 @@
-import { aroundSend } from './around-send.js';
+import { wrapSend } from './around-send.js';
 import type { Clients } from './clients.js';
 
 interface Sender {
@@ -13,7 +13,7 @@ export function gated(clients: Clients, gate: () => Promise<void>): Clients {
   const through = <Client extends object>(client: Client): Client => {
     const plain = client as unknown as Sender;
     const send: Sender['send'] = (command, ...rest) => {
-      aroundSend(command, 'moult-gate', (next) => async (args) => {
+      wrapSend(command, 'moult-gate', (next) => async (args) => {
         await gate();
         return next(args);
       });

@@ -48,15 +48,15 @@ test('a read that is throttled five times succeeds', async () => {
 
 test('a read that is always throttled fails with the error', async () => {
   await using ec2 = await ec2With(Array.from({ length: 50 }, () => throttled));
-  const looked = ec2.clients.ec2Reads.send(new DescribeInstancesCommand({}));
-  await expect(looked).rejects.toThrow(expect.objectContaining({ name: 'RequestLimitExceeded' }));
+  const observed = ec2.clients.ec2Reads.send(new DescribeInstancesCommand({}));
+  await expect(observed).rejects.toThrow(expect.objectContaining({ name: 'RequestLimitExceeded' }));
   expect(ec2.requests()).toBe(6);
 });
 
 test('a read is tried twice after a server error', async () => {
   await using ec2 = await ec2With([broken, broken, broken]);
-  const looked = ec2.clients.ec2Reads.send(new DescribeInstancesCommand({}));
-  await expect(looked).rejects.toThrow(expect.objectContaining({ name: 'InternalError' }));
+  const observed = ec2.clients.ec2Reads.send(new DescribeInstancesCommand({}));
+  await expect(observed).rejects.toThrow(expect.objectContaining({ name: 'InternalError' }));
   expect(ec2.requests()).toBe(2);
 });
 

@@ -57,11 +57,11 @@ async function ended(): Promise<{
 
 test('a closed endpoint fails a wait long before its deadline, and is named', async () => {
   const { ec2, port, told, pauses } = await ended();
-  const look = async (): Promise<{ readonly kind: 'done'; readonly value: unknown }> => ({
+  const observe = async (): Promise<{ readonly kind: 'done'; readonly value: unknown }> => ({
     kind: 'done',
     value: await ec2.send(new DescribeVpcsCommand({})),
   });
-  const waiting = poll(look, { what: 'a network', everyMs: 1, deadlineMs: 600_000 });
+  const waiting = poll(observe, { what: 'a network', everyMs: 1, deadlineMs: 600_000 });
   await expect(waiting).rejects.toThrow(`nothing listens at 127.0.0.1:${String(port)} any more`);
   expect(pauses.count).toBe(refusedMs / 500);
   // Later calls, such as cleanup, fail without waiting again.

@@ -15,7 +15,7 @@ const longestConsole = 1024 * 1024;
 export async function readHostKeys(
   ec2: EC2Client,
   instanceId: string,
-  patience: {
+  polling: {
     readonly deadlineMs: number;
     readonly everyMs?: number;
     readonly signal?: AbortSignal | undefined;
@@ -25,7 +25,7 @@ export async function readHostKeys(
 ): Promise<readonly HostKey[]> {
   return poll(
     async (abortSignal) => {
-      const console = await consoleOf(ec2, instanceId, abortSignal);
+      const console = await readConsole(ec2, instanceId, abortSignal);
       const keys = hostKeysInConsole(console);
       return keys.length > 0
         ? { kind: 'done', value: keys }
@@ -33,10 +33,10 @@ export async function readHostKeys(
     },
     {
       what: `the SSH host keys on the console of ${instanceId}`,
-      everyMs: patience.everyMs ?? 1000,
-      deadlineMs: patience.deadlineMs,
-      signal: patience.signal,
-      tell: patience.tell,
+      everyMs: polling.everyMs ?? 1000,
+      deadlineMs: polling.deadlineMs,
+      signal: polling.signal,
+      tell: polling.tell,
       isFatal: isWithoutConsole,
     },
   ).catch((error: unknown) => {
@@ -52,21 +52,21 @@ export async function readHostKeys(
  * Reads the host keys from the console of a long-running instance, without waiting for them. The result is empty if later output has
  * displaced them.
  */
-export function hostKeysShown(
+export function readConsoleHostKeys(
   ec2: EC2Client,
   instanceId: string,
-  patience: { readonly deadlineMs: number; readonly signal?: AbortSignal | undefined },
+  polling: { readonly deadlineMs: number; readonly signal?: AbortSignal | undefined },
 ): Promise<readonly HostKey[]> {
   return poll(
     async (abortSignal) => ({
       kind: 'done',
-      value: hostKeysInConsole(await consoleOf(ec2, instanceId, abortSignal)),
+      value: hostKeysInConsole(await readConsole(ec2, instanceId, abortSignal)),
     }),
-    { ...patience, what: `the console of ${instanceId}`, everyMs: 1_000, isFatal: isWithoutConsole },
+    { ...polling, what: `the console of ${instanceId}`, everyMs: 1_000, isFatal: isWithoutConsole },
   );
 }
 
-async function consoleOf(ec2: EC2Client, instanceId: string, abortSignal: AbortSignal): Promise<string> {
+async function readConsole(ec2: EC2Client, instanceId: string, abortSignal: AbortSignal): Promise<string> {
   const call = new GetConsoleOutputCommand({ InstanceId: instanceId, Latest: true });
   const { Output = '' } = await ec2.send(call, { abortSignal });
   return Buffer.from(Output, 'base64').subarray(-longestConsole).toString('utf8');

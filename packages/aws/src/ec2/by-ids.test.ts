@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { byIds } from './by-ids.js';
+import { describeByIds } from './by-ids.js';
 
 test('ids beyond the filter limit are split into several calls, and an empty list makes none', async () => {
   const asked: number[] = [];
@@ -9,7 +9,7 @@ test('ids beyond the filter limit are split into several calls, and an empty lis
     return Promise.resolve(Values);
   };
   const ids = Array.from({ length: 401 }, (_, at) => `vol-${at}`);
-  expect(await byIds('volume-id', ids, ask)).toEqual(ids);
-  expect(await byIds('volume-id', [], ask)).toEqual([]);
+  expect(await describeByIds('volume-id', ids, ask)).toEqual(ids);
+  expect(await describeByIds('volume-id', [], ask)).toEqual([]);
   expect(asked).toEqual([200, 200, 1]);
 });

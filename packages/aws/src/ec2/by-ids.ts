@@ -7,7 +7,7 @@ export const filterValues = 200;
  * Describes resources by id through a filter, so that one that is not visible yet causes no error. An empty list makes no call, because an
  * empty filter would match everything. Long lists are split into parallel calls of {@link filterValues} ids.
  */
-export async function byIds<Found>(
+export async function describeByIds<Found>(
   name: string,
   ids: readonly string[],
   ask: (filters: Filter[]) => Promise<readonly Found[]>,

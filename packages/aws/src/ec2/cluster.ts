@@ -53,18 +53,18 @@ export function ownerFilters(site: Pick<ClusterSite, 'environment' | 'cluster'>)
  */
 export function foreignOwner(
   site: ClusterSite,
-  thing: { readonly id: string; readonly tags: readonly Tag[] },
+  resource: { readonly id: string; readonly tags: readonly Tag[] },
 ): Failure | null {
-  const environment = tagOf(thing.tags, tagKeys.environment);
-  const cluster = tagOf(thing.tags, tagKeys.cluster);
+  const environment = tagOf(resource.tags, tagKeys.environment);
+  const cluster = tagOf(resource.tags, tagKeys.cluster);
   if (environment === site.environment && cluster === site.cluster) return null;
   if (environment === undefined && cluster === undefined) {
-    return { kind: 'again', because: `${thing.id} has no owner tags yet.` };
+    return { kind: 'again', because: `${resource.id} has no owner tags yet.` };
   }
   const owner = `${environment ?? '?'}/${cluster ?? '?'}`;
   return {
     kind: 'refused',
-    because: `${thing.id} belongs to ${owner}, not to ${site.environment}/${site.cluster}.`,
+    because: `${resource.id} belongs to ${owner}, not to ${site.environment}/${site.cluster}.`,
   };
 }
 

@@ -33,7 +33,7 @@ export interface InstanceSettings {
 }
 
 /** Instances as EC2 describes them, with every field. */
-export async function rawInstances(ec2: EC2Client, Filters: Filter[]): Promise<readonly Instance[]> {
+export async function describeRawInstances(ec2: EC2Client, Filters: Filter[]): Promise<readonly Instance[]> {
   const found: Instance[] = [];
   for await (const { Reservations = [] } of paginateDescribeInstances({ client: ec2 }, { Filters })) {
     found.push(...Reservations.flatMap(({ Instances = [] }) => Instances));
@@ -42,11 +42,11 @@ export async function rawInstances(ec2: EC2Client, Filters: Filter[]): Promise<r
 }
 
 /** Every version of a launch template; empty if access is denied or the template is gone. */
-export async function templateContents(ec2: EC2Client, id: string): Promise<TemplateContents> {
-  return (await ifReadable(versionsOf(ec2, id))) ?? new Map();
+export async function readTemplateContents(ec2: EC2Client, id: string): Promise<TemplateContents> {
+  return (await readIfAllowed(readTemplateVersions(ec2, id))) ?? new Map();
 }
 
-async function versionsOf(ec2: EC2Client, id: string): Promise<TemplateContents> {
+async function readTemplateVersions(ec2: EC2Client, id: string): Promise<TemplateContents> {
   const found = new Map<number, ResponseLaunchTemplateData>();
   const pages = paginateDescribeLaunchTemplateVersions({ client: ec2 }, { LaunchTemplateId: id });
   for await (const { LaunchTemplateVersions = [] } of pages) {
@@ -66,12 +66,12 @@ export async function readSettings(
   const Attribute = 'instanceInitiatedShutdownBehavior';
   const type = instance.InstanceType ?? '';
   const [volumes, interfaceTags, credits, shutdown, typeFound] = await Promise.all([
-    ifReadable(volumesOf(ec2, instance)),
-    ifReadable(tagsOfInterface(ec2, instance)),
+    readIfAllowed(describeAttachedVolumes(ec2, instance)),
+    readIfAllowed(readInterfaceTags(ec2, instance)),
     // Only burstable (`t`) types have CPU credits, and the call fails for other types.
-    /^t\d/.test(type) ? creditsOf(ec2, InstanceId) : undefined,
-    ifReadable(ec2.send(new DescribeInstanceAttributeCommand({ InstanceId, Attribute }))),
-    ifReadable(findInstanceType(ec2, type)),
+    /^t\d/.test(type) ? readCreditOption(ec2, InstanceId) : undefined,
+    readIfAllowed(ec2.send(new DescribeInstanceAttributeCommand({ InstanceId, Attribute }))),
+    readIfAllowed(findInstanceType(ec2, type)),
   ]);
   const tags = instance.Tags;
   const version = tagOf(tags, tagKeys.templateVersion) ?? tagOf(tags, 'aws:ec2launchtemplate:version');
@@ -86,12 +86,15 @@ export async function readSettings(
   };
 }
 
-async function creditsOf(ec2: EC2Client, id: string): Promise<string | undefined> {
+async function readCreditOption(ec2: EC2Client, id: string): Promise<string | undefined> {
   const command = new DescribeInstanceCreditSpecificationsCommand({ InstanceIds: [id] });
-  return (await ifReadable(ec2.send(command)))?.InstanceCreditSpecifications?.[0]?.CpuCredits;
+  return (await readIfAllowed(ec2.send(command)))?.InstanceCreditSpecifications?.[0]?.CpuCredits;
 }
 
-async function volumesOf(ec2: EC2Client, { BlockDeviceMappings = [] }: Instance): Promise<readonly Volume[]> {
+async function describeAttachedVolumes(
+  ec2: EC2Client,
+  { BlockDeviceMappings = [] }: Instance,
+): Promise<readonly Volume[]> {
   const Values = BlockDeviceMappings.flatMap(({ Ebs }) => Ebs?.VolumeId ?? []);
   if (Values.length === 0) return [];
   const found: Volume[] = [];
@@ -101,7 +104,7 @@ async function volumesOf(ec2: EC2Client, { BlockDeviceMappings = [] }: Instance)
   return found;
 }
 
-async function tagsOfInterface(
+async function readInterfaceTags(
   ec2: EC2Client,
   { NetworkInterfaces = [] }: Instance,
 ): Promise<readonly Tag[]> {
@@ -124,7 +127,7 @@ const unreadable: ReadonlySet<string> = new Set([
 ]);
 
 /** Resolves to undefined if a read is denied or unavailable. Other errors are rethrown, so that the caller retries. */
-export async function ifReadable<Answer>(answer: Promise<Answer>): Promise<Answer | undefined> {
+export async function readIfAllowed<Answer>(answer: Promise<Answer>): Promise<Answer | undefined> {
   return answer.catch((error: unknown) => {
     if (error instanceof Error && unreadable.has(error.name)) return undefined;
     throw error;

@@ -61,7 +61,7 @@ function typeFrom({
 }
 
 /** The sorted zones of the region that offer an instance type. Few types are offered in all of them. */
-export async function zonesWith(ec2: EC2Client, type: string): Promise<readonly string[]> {
+export async function listZonesOffering(ec2: EC2Client, type: string): Promise<readonly string[]> {
   const Filters = [{ Name: 'instance-type', Values: [type] }];
   const command = new DescribeInstanceTypeOfferingsCommand({ LocationType: 'availability-zone', Filters });
   const { InstanceTypeOfferings = [] } = await ec2.send(withAllPages(command));

@@ -4,7 +4,7 @@ import {
   type EC2Client,
   type Tag,
 } from '@aws-sdk/client-ec2';
-import type { InstanceSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedInstance } from '@moult/rolling-upgrade/internal';
 import { z } from 'zod';
 
 const tags = z.array(z.object({ Key: z.string(), Value: z.string().default('') })).default([]);
@@ -60,7 +60,7 @@ interface DeviceFacts {
 export interface InstanceFacts {
   readonly id: string;
   readonly image: string;
-  readonly state: InstanceSeen['state'];
+  readonly state: ObservedInstance['state'];
   /** The reason that EC2 reports for the instance's state, if any. */
   readonly because: string | undefined;
   readonly zone: string;

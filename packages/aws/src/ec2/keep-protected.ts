@@ -6,7 +6,7 @@ import type { Call } from '@moult/rolling-upgrade/internal';
 import { fenced } from '../calls/fence.js';
 import type { InstanceFacts } from './instance.js';
 import type { Ec2Parts } from './machines.js';
-import { protectionOf } from './protection.js';
+import { readProtection } from './protection.js';
 import { tagKeys, tagOf } from './tags.js';
 import { describeVolumes } from './volume.js';
 
@@ -19,7 +19,7 @@ export async function keepProtected(
   call: Call,
   old: Pick<InstanceFacts, 'id' | 'tags'>,
 ): Promise<void> {
-  const { protection, stopProtection } = (await protectionOf(ec2Reads, [old.id])).get(old.id) ?? {};
+  const { protection, stopProtection } = (await readProtection(ec2Reads, [old.id])).get(old.id) ?? {};
   if (protection !== 'on' && stopProtection !== 'on') return;
   const volume = site.nodes.find(({ name }) => name === tagOf(old.tags, tagKeys.node))?.volumeId;
   if (volume === undefined) return;

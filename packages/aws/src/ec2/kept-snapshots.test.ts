@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { tagSet } from '../testing/answers.js';
 import { scriptedParts } from '../testing/parts.js';
-import { keptSnapshots } from './kept-snapshots.js';
+import { listKeptSnapshots } from './kept-snapshots.js';
 
 const one = (id: string, tags: Record<string, string>): string =>
   `<item><snapshotId>${id}</snapshotId><volumeId>vol-1</volumeId><status>completed</status>${tagSet(tags)}</item>`;
@@ -17,7 +17,7 @@ test('a snapshot reports its plan and its retention, which is null if the tag is
   const { parts, calls } = scriptedParts({
     DescribeSnapshots: [`<snapshotSet>${items.join('')}</snapshotSet>`],
   });
-  const found = await keptSnapshots(parts.ec2Reads, { environment: null, cluster: 'consul' });
+  const found = await listKeptSnapshots(parts.ec2Reads, { environment: null, cluster: 'consul' });
   expect(found.map(({ id, keepUntil }) => [id, keepUntil])).toEqual([
     ['snap-1', 86_400_000],
     ['snap-2', null],

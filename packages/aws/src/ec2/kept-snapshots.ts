@@ -19,7 +19,7 @@ const schema = z.object({
 });
 
 /** Lists a cluster's snapshots that have a plan tag, in one environment or in all (`null`). `volumes` restricts the list to those volumes. */
-export async function keptSnapshots(
+export async function listKeptSnapshots(
   ec2: EC2Client,
   {
     environment,

@@ -11,8 +11,8 @@ import { type ClusterSite, instanceTags, type NodeSite, ownerFilters, ownerTags 
 import { describeInstances } from './instance.js';
 import { type KeptSettings, nothingKept } from './kept-settings.js';
 import type { Ec2Parts } from './machines.js';
-import { keptFor, previousInstance } from './previous-instance.js';
-import { addressLost, describeLostAddress } from './public-address.js';
+import { readCarriedSettings, findPreviousInstance } from './previous-instance.js';
+import { detectAddressLoss, describeLostAddress } from './public-address.js';
 import { tagKeys, toTags } from './tags.js';
 
 /**
@@ -34,7 +34,7 @@ export async function launch(parts: Ec2Parts, effect: EffectOf<'launch'>, call: 
   const byToken = { Name: `tag:${tagKeys.token}`, Values: [call.token] };
   const [known] = await describeInstances(ec2Reads, { Filters: [...ownerFilters(site), byToken] });
   if (known?.state === 'terminated') return done({ instance: known.id });
-  const previous = await previousInstance(ec2Reads, site, {
+  const previous = await findPreviousInstance(ec2Reads, site, {
     node: node.name,
     template: effect.template,
     token: call.token,
@@ -64,10 +64,10 @@ async function launchAfter(
 ): Promise<Outcome> {
   const { ec2Reads, site } = parts;
   const isGiven = previous === undefined || site.network?.publicAddresses === 'yes';
-  const lost = isGiven ? null : await addressLost(ec2Reads, previous);
+  const lost = isGiven ? null : await detectAddressLoss(ec2Reads, previous);
   if (lost !== null && lost.otherRoute === null)
     return { kind: 'refused', because: describeLostAddress(lost) };
-  return run(parts, { ...what, kept: await keptFor(ec2Reads, previous, what.effect) });
+  return run(parts, { ...what, kept: await readCarriedSettings(ec2Reads, previous, what.effect) });
 }
 
 async function run(parts: Ec2Parts, what: Launch): Promise<Outcome> {

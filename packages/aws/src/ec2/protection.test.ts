@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { scriptedParts } from '../testing/parts.js';
-import { protectionOf } from './protection.js';
+import { readProtection } from './protection.js';
 
 const answer = (attribute: string, value: string): string =>
   `<instanceId>i-1</instanceId><${attribute}><value>${value}</value></${attribute}>`;
@@ -15,7 +15,7 @@ test('termination and stop protection are reported, and omitted if they cannot b
       denied,
     ],
   });
-  expect(Object.fromEntries(await protectionOf(parts.ec2Reads, ['i-1', 'i-2']))).toEqual({
+  expect(Object.fromEntries(await readProtection(parts.ec2Reads, ['i-1', 'i-2']))).toEqual({
     'i-1': { protection: 'off', stopProtection: 'on' },
     'i-2': { protection: 'on' },
   });

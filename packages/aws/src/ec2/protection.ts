@@ -13,7 +13,7 @@ export interface Protection {
 }
 
 /** The protection of each of these instances, by id. */
-export async function protectionOf(
+export async function readProtection(
   ec2: EC2Client,
   instances: readonly string[],
 ): Promise<ReadonlyMap<string, Protection>> {

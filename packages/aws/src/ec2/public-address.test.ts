@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { instanceAnswer } from '../testing/answers.js';
 import { scriptedParts, testCall } from '../testing/parts.js';
 import { Ec2Machines } from './machines.js';
-import { lossesAhead } from './previous-instance.js';
+import { listLostSettings } from './previous-instance.js';
 
 const effect = {
   kind: 'launch',
@@ -79,8 +79,10 @@ test('a plan names the public address that the next machine will not have', asyn
   const ahead = async (setup: Parameters<typeof account>[0]): Promise<unknown> => {
     const { parts } = account(setup);
     // Consume the first scripted response, which is meant for a launch's token lookup.
-    await lossesAhead(parts.ec2Reads, [node], { instances: ['i-1'], template: 'lt-1' });
-    return (await lossesAhead(parts.ec2Reads, [node], { instances: ['i-1'], template: 'lt-1' })).get('i-1');
+    await listLostSettings(parts.ec2Reads, [node], { instances: ['i-1'], template: 'lt-1' });
+    return (await listLostSettings(parts.ec2Reads, [node], { instances: ['i-1'], template: 'lt-1' })).get(
+      'i-1',
+    );
   };
   expect(await ahead({ target: '<natGatewayId>nat-1</natGatewayId>' })).toEqual([
     {

@@ -1,6 +1,6 @@
 import { type EC2Client, type Instance, paginateDescribeSubnets } from '@aws-sdk/client-ec2';
 import type { Loss } from '@moult/rolling-upgrade/internal';
-import { ifReadable, rawInstances } from './instance-settings.js';
+import { readIfAllowed, describeRawInstances } from './instance-settings.js';
 import { readVpcRoutes, subnetRoute } from './vpc-routes.js';
 
 /** An automatically assigned public address that an instance's replacement would not get. */
@@ -16,14 +16,14 @@ export interface AddressLost {
  * Detects that an instance's replacement would get no public address, because its subnet no longer assigns them. Null for an Elastic IP
  * address, or if the subnet cannot be read. https://docs.aws.amazon.com/vpc/latest/userguide/subnet-public-ip.html
  */
-export async function addressLost(ec2: EC2Client, instance: Instance): Promise<AddressLost | null> {
+export async function detectAddressLoss(ec2: EC2Client, instance: Instance): Promise<AddressLost | null> {
   const { InstanceId = '', SubnetId: subnet, VpcId: vpc, NetworkInterfaces = [] } = instance;
   const primary = NetworkInterfaces.find(({ Attachment }) => Attachment?.DeviceIndex === 0);
   const { IpOwnerId, PublicIp: address } = primary?.Association ?? {};
   if (subnet === undefined || vpc === undefined || address === undefined || IpOwnerId !== 'amazon')
     return null;
-  if ((await ifReadable(givesAddresses(ec2, subnet))) !== false) return null;
-  const otherRoute = await ifReadable(outwardRoute(ec2, { subnet, vpc }));
+  if ((await readIfAllowed(givesAddresses(ec2, subnet))) !== false) return null;
+  const otherRoute = await readIfAllowed(findOutboundRoute(ec2, { subnet, vpc }));
   return { instance: InstanceId, address, subnet, otherRoute: otherRoute ?? null };
 }
 
@@ -33,8 +33,8 @@ export async function findLostAddresses(
   ids: readonly string[],
 ): Promise<readonly AddressLost[]> {
   if (ids.length === 0) return [];
-  const found = await rawInstances(ec2, [{ Name: 'instance-id', Values: [...ids] }]);
-  const lost = await Promise.all(found.map((instance) => addressLost(ec2, instance)));
+  const found = await describeRawInstances(ec2, [{ Name: 'instance-id', Values: [...ids] }]);
+  const lost = await Promise.all(found.map((instance) => detectAddressLoss(ec2, instance)));
   return lost.flatMap((one) => (one === null || one.otherRoute !== null ? [] : [one]));
 }
 
@@ -67,10 +67,10 @@ async function givesAddresses(ec2: EC2Client, subnet: string): Promise<boolean |
 /** The AWS APIs that any service's instances may call at boot. */
 const called = ['ec2', 'ssm'] as const;
 
-async function outwardRoute(
+async function findOutboundRoute(
   ec2: EC2Client,
   { subnet, vpc }: { readonly subnet: string; readonly vpc: string },
 ): Promise<string | null> {
-  const way = subnetRoute(await readVpcRoutes(ec2, vpc), subnet, { call: called, publicAddress: 'no' });
-  return way.kind === 'way' ? way.says : null;
+  const route = subnetRoute(await readVpcRoutes(ec2, vpc), subnet, { call: called, publicAddress: 'no' });
+  return route.kind === 'way' ? route.says : null;
 }

@@ -5,7 +5,7 @@ import {
   type Filter,
 } from '@aws-sdk/client-ec2';
 import { done } from '@moult/rolling-upgrade';
-import type { Call, EffectOf, Outcome, VolumeSnapshotSeen } from '@moult/rolling-upgrade/internal';
+import type { Call, EffectOf, Outcome, ObservedVolumeSnapshot } from '@moult/rolling-upgrade/internal';
 import { z } from 'zod';
 import { failureOf } from '../calls/failure-of.js';
 import { fenced } from '../calls/fence.js';
@@ -126,8 +126,8 @@ const snapshotSchema = z.object({
 export async function describeSnapshots(
   ec2: EC2Client,
   filters: Filter[],
-): Promise<readonly VolumeSnapshotSeen[]> {
-  const found: VolumeSnapshotSeen[] = [];
+): Promise<readonly ObservedVolumeSnapshot[]> {
+  const found: ObservedVolumeSnapshot[] = [];
   const which = { OwnerIds: ['self'], Filters: filters };
   for await (const page of paginateDescribeSnapshots({ client: ec2, pageSize: 1000 }, which)) {
     found.push(...(page.Snapshots ?? []).flatMap(parseSnapshot));
@@ -135,7 +135,7 @@ export async function describeSnapshots(
   return found;
 }
 
-function parseSnapshot(raw: unknown): VolumeSnapshotSeen[] {
+function parseSnapshot(raw: unknown): ObservedVolumeSnapshot[] {
   const parsed = snapshotSchema.safeParse(raw);
   if (!parsed.success)
     throw new Error(`EC2 returned an unexpected description of a snapshot: ${z.prettifyError(parsed.error)}`);

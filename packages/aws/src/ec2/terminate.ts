@@ -27,7 +27,7 @@ export async function terminate(
   const refusal = foreignOwner(site, seen);
   if (refusal !== null) return refusal;
   if (seen.state === 'terminated' || seen.state === 'shutting-down') return done();
-  const launched = await imageVolumes(parts, seen);
+  const launched = await listImageVolumes(parts, seen);
   const stakes = volumesAtRisk(seen, launched);
   if (stakes.length > 0) {
     await ec2.send(fenced(keep(seen.id, stakes), call, now));
@@ -67,7 +67,7 @@ type Device = InstanceFacts['data'][number];
  * The disposable volumes that came from the instance's image, recognized by the launch's token tag. Volumes that were attached later lack
  * it, and a node's data volume is never included.
  */
-async function imageVolumes(
+async function listImageVolumes(
   { ec2Reads, site }: Ec2Parts,
   { data, tags }: InstanceFacts,
 ): Promise<ReadonlySet<string>> {

@@ -11,7 +11,7 @@ export interface UnfinishedModification {
  * The unfinished modifications of these volumes, during which EC2 refuses another. `denied` if the caller may not read them, as with the
  * policies of earlier versions. https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_ModifyVolume.html
  */
-export async function volumesBeingModified(
+export async function listVolumeModifications(
   ec2: EC2Client,
   volumes: readonly string[],
 ): Promise<readonly UnfinishedModification[] | 'denied'> {

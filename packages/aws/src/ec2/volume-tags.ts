@@ -31,7 +31,7 @@ export function parseVolumeUse(volume: string, tag: string | undefined): VolumeU
  * The release and image that last used each of these volumes, from its tag; null if it has no such tag. Volumes that do not exist are
  * omitted.
  */
-export async function volumeUses(
+export async function readVolumeUses(
   ec2: EC2Client,
   volumes: readonly string[],
 ): Promise<ReadonlyMap<string, VolumeUse | null>> {

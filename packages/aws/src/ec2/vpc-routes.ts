@@ -7,7 +7,7 @@ import {
   type RouteTable,
   type VpcEndpoint,
 } from '@aws-sdk/client-ec2';
-import { ifReadable } from './instance-settings.js';
+import { readIfAllowed } from './instance-settings.js';
 
 /** An AWS API that instances call at boot: `ssm` for their secrets, `ec2` for their peers. */
 export type CalledService = 'ec2' | 'ssm';
@@ -41,12 +41,12 @@ export async function readVpcRoutes(ec2: EC2Client, vpc: string): Promise<VpcRou
   const tables: RouteTable[] = [];
   for await (const { RouteTables = [] } of paginateDescribeRouteTables({ client: ec2 }, { Filters }))
     tables.push(...RouteTables);
-  const found = await ifReadable(endpointsOf(ec2, vpc));
-  return { tables, ...(found ?? { endpoints: { one: await anyEndpoint(ec2, vpc) } }) };
+  const found = await readIfAllowed(listEndpointServices(ec2, vpc));
+  return { tables, ...(found ?? { endpoints: { one: await findEndpoint(ec2, vpc) } }) };
 }
 
 /** The services that have endpoints, by the last part of a name such as `com.amazonaws.eu-central-1.ssm`. */
-async function endpointsOf(
+async function listEndpointServices(
   ec2: EC2Client,
   vpc: string,
 ): Promise<{ readonly endpoints: ReadonlySet<string>; readonly nameless: ReadonlySet<string> }> {
@@ -67,7 +67,7 @@ async function endpointsOf(
   return { endpoints: services('named'), nameless: services('nameless') };
 }
 
-async function anyEndpoint(ec2: EC2Client, vpc: string): Promise<string | null> {
+async function findEndpoint(ec2: EC2Client, vpc: string): Promise<string | null> {
   const which = { Filters: [{ Name: 'vpc-id', Values: [vpc] }] };
   for await (const { NetworkInterfaces = [] } of paginateDescribeNetworkInterfaces({ client: ec2 }, which))
     for (const { Description = '' } of NetworkInterfaces)

@@ -8,7 +8,7 @@ export interface CallerIdentity {
 }
 
 /** Calls STS GetCallerIdentity. Commands do this first, so that bad credentials are reported before anything is changed. */
-export async function callerIdentity(sts: STSClient): Promise<CallerIdentity> {
+export async function readCallerIdentity(sts: STSClient): Promise<CallerIdentity> {
   const { Account: account = '', Arn: arn = '' } = await sts.send(new GetCallerIdentityCommand({}));
   return { account, arn };
 }

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { lookAtCloud } from '../observe/cloud.js';
+import { observeCloud } from '../observe/cloud.js';
 import { instanceAnswer, testSite } from '../testing/answers.js';
 import { scriptedEc2 } from '../testing/scripted-ec2.js';
-import { clusterInstances } from './cluster-instances.js';
-import { foreignResourcesInVpc } from './foreign-resources.js';
+import { listClusterInstances } from './cluster-instances.js';
+import { listForeignResourcesInVpc } from './foreign-resources.js';
 import { listResources } from './resources.js';
 
 const tags = { 'moult:environment': 'test', 'moult:cluster': 'consul', 'moult:node': 'app-1' };
@@ -27,18 +27,18 @@ const ids = (found: readonly { readonly id: string }[]): readonly string[] => fo
 // Safety rule: if an application's instance counted as a node, it would be replaced by an upgrade or terminated with the cluster.
 test('an instance with a client agent is not a node, whatever its tags', async () => {
   const [member, application] = [accountWith('server'), accountWith('client')];
-  expect(ids(await clusterInstances(member, testSite))).toEqual(['i-1']);
-  expect(ids(await clusterInstances(application, testSite))).toEqual([]);
-  expect(ids((await lookAtCloud(member, testSite, { volumes: [] })).instances)).toEqual(['i-1']);
-  expect(ids((await lookAtCloud(application, testSite, { volumes: [] })).instances)).toEqual([]);
+  expect(ids(await listClusterInstances(member, testSite))).toEqual(['i-1']);
+  expect(ids(await listClusterInstances(application, testSite))).toEqual([]);
+  expect(ids((await observeCloud(member, testSite, { volumes: [] })).instances)).toEqual(['i-1']);
+  expect(ids((await observeCloud(application, testSite, { volumes: [] })).instances)).toEqual([]);
   expect(ids(await listResources(member, 'test'))).toEqual(['i-1']);
   expect(ids(await listResources(application, 'test'))).toEqual([]);
 });
 
 test('it keeps its cluster’s VPC in use, and is reported before that is destroyed', async () => {
   const owner = { ...testSite, own: new Set<string>() };
-  expect(await foreignResourcesInVpc(accountWith('server'), 'vpc-1', owner)).toEqual([]);
-  expect(await foreignResourcesInVpc(accountWith('client'), 'vpc-1', owner)).toEqual([
+  expect(await listForeignResourcesInVpc(accountWith('server'), 'vpc-1', owner)).toEqual([]);
+  expect(await listForeignResourcesInVpc(accountWith('client'), 'vpc-1', owner)).toEqual([
     'network interface eni-1 (of instance i-1)',
   ]);
 });

@@ -11,7 +11,7 @@ export interface ClusterInstance extends InstanceFacts {
 }
 
 /** A cluster's instances that are not terminated, excluding application instances with a client agent. */
-export async function clusterInstances(
+export async function listClusterInstances(
   ec2: EC2Client,
   of: { readonly environment: string; readonly cluster: string },
 ): Promise<readonly ClusterInstance[]> {

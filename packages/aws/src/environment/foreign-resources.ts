@@ -8,7 +8,7 @@ import {
 } from '@aws-sdk/client-ec2';
 import { ownerFilters } from '../ec2/cluster.js';
 import { describeInstances } from '../ec2/instance.js';
-import { ifReadable } from '../ec2/instance-settings.js';
+import { readIfAllowed } from '../ec2/instance-settings.js';
 import { isClientAgent, tagKeys, tagOf } from '../ec2/tags.js';
 import { interfaceName } from './subnets.js';
 
@@ -23,15 +23,15 @@ export interface VpcOwner {
  * Names the resources in a cluster's VPC that do not belong to the cluster, and that block deleting its subnets or the VPC. Resources that
  * cannot be listed are omitted. https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_DeleteVpc.html
  */
-export async function foreignResourcesInVpc(
+export async function listForeignResourcesInVpc(
   ec2: EC2Client,
   vpc: string,
   owner: VpcOwner,
 ): Promise<readonly string[]> {
   const found = await Promise.all([
-    ifReadable(interfaces(ec2, inside(vpc), owner)),
-    ifReadable(subnets(ec2, vpc, owner)),
-    ifReadable(securityGroups(ec2, inside(vpc), owner)),
+    readIfAllowed(listForeignInterfaces(ec2, inside(vpc), owner)),
+    readIfAllowed(listForeignSubnets(ec2, vpc, owner)),
+    readIfAllowed(listForeignGroups(ec2, inside(vpc), owner)),
   ]);
   return found.flatMap((names) => names ?? []);
 }
@@ -40,7 +40,7 @@ export async function foreignResourcesInVpc(
  * Names the foreign interfaces and groups that use a cluster's security groups, which blocks deleting them. Resources that cannot be listed
  * are omitted. https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_DeleteSecurityGroup.html
  */
-export async function foreignUsersOfGroups(
+export async function listForeignUsersOfGroups(
   ec2: EC2Client,
   groups: readonly string[],
   owner: VpcOwner,
@@ -48,14 +48,18 @@ export async function foreignUsersOfGroups(
   if (groups.length === 0) return [];
   const by = (Name: string): Inside => ({ Filters: [{ Name, Values: [...groups] }] });
   const found = await Promise.all([
-    ifReadable(interfaces(ec2, by('group-id'), owner)),
-    ifReadable(securityGroups(ec2, by('ip-permission.group-id'), owner)),
-    ifReadable(securityGroups(ec2, by('egress.ip-permission.group-id'), owner)),
+    readIfAllowed(listForeignInterfaces(ec2, by('group-id'), owner)),
+    readIfAllowed(listForeignGroups(ec2, by('ip-permission.group-id'), owner)),
+    readIfAllowed(listForeignGroups(ec2, by('egress.ip-permission.group-id'), owner)),
   ]);
   return [...new Set(found.flatMap((names) => names ?? []))];
 }
 
-async function interfaces(ec2: EC2Client, which: Inside, owner: VpcOwner): Promise<readonly string[]> {
+async function listForeignInterfaces(
+  ec2: EC2Client,
+  which: Inside,
+  owner: VpcOwner,
+): Promise<readonly string[]> {
   // Include terminating instances, whose interfaces are listed until they are gone.
   const instances = await describeInstances(ec2, { Filters: ownerFilters(owner) });
   const members = instances.filter(({ tags }) => !isClientAgent(tags));
@@ -77,7 +81,7 @@ function endsWith(
   return machines.has(machine) && Attachment?.DeleteOnTermination !== false;
 }
 
-async function subnets(ec2: EC2Client, vpc: string, owner: VpcOwner): Promise<readonly string[]> {
+async function listForeignSubnets(ec2: EC2Client, vpc: string, owner: VpcOwner): Promise<readonly string[]> {
   const names: string[] = [];
   for await (const { Subnets = [] } of paginateDescribeSubnets({ client: ec2 }, inside(vpc)))
     for (const { SubnetId = '', Tags } of Subnets)
@@ -86,7 +90,7 @@ async function subnets(ec2: EC2Client, vpc: string, owner: VpcOwner): Promise<re
 }
 
 /** Names the foreign security groups. The default group is deleted with its VPC. */
-async function securityGroups(ec2: EC2Client, which: Inside, owner: VpcOwner): Promise<readonly string[]> {
+async function listForeignGroups(ec2: EC2Client, which: Inside, owner: VpcOwner): Promise<readonly string[]> {
   const names: string[] = [];
   for await (const { SecurityGroups = [] } of paginateDescribeSecurityGroups({ client: ec2 }, which))
     for (const { GroupId = '', GroupName = '', Tags } of SecurityGroups)

@@ -1,6 +1,6 @@
 import { AssignPrivateIpAddressesCommand, type EC2Client } from '@aws-sdk/client-ec2';
 import type { ClusterSite } from '../ec2/cluster.js';
-import { addressesIn, type AddressUse } from './subnets.js';
+import { listUsedAddresses, type AddressUse } from './subnets.js';
 
 /** A service address that is in use by a foreign network interface. */
 export interface AddressTaken {
@@ -11,14 +11,14 @@ export interface AddressTaken {
 }
 
 /** The service addresses of a cluster that are free or taken by others. */
-export interface AddressesSeen {
+export interface ObservedAddresses {
   /** The unused service addresses, by the placeholder network interface that should hold them. */
   readonly free: ReadonlyMap<string, readonly string[]>;
   readonly taken: readonly AddressTaken[];
 }
 
 /** Classifies the service addresses of a cluster in an existing VPC: free, in use by the cluster, or taken by others. Pure. */
-export function judgeAddresses(site: ClusterSite, uses: readonly AddressUse[]): AddressesSeen {
+export function judgeAddresses(site: ClusterSite, uses: readonly AddressUse[]): ObservedAddresses {
   const free = new Map<string, string[]>();
   const taken: AddressTaken[] = [];
   for (const { name: node, zone, subnetId, serviceAddress: address } of site.nodes) {
@@ -39,7 +39,7 @@ export function judgeAddresses(site: ClusterSite, uses: readonly AddressUse[]): 
  */
 export async function holdAddresses(ec2: EC2Client, site: ClusterSite): Promise<readonly AddressTaken[]> {
   const subnets = [...new Set(site.nodes.map(({ subnetId }) => subnetId))];
-  const { free, taken } = judgeAddresses(site, await addressesIn(ec2, subnets));
+  const { free, taken } = judgeAddresses(site, await listUsedAddresses(ec2, subnets));
   for (const [NetworkInterfaceId, addresses] of free) {
     const PrivateIpAddresses = [...addresses];
     await ec2.send(new AssignPrivateIpAddressesCommand({ NetworkInterfaceId, PrivateIpAddresses }));

@@ -56,7 +56,7 @@ async function listRoles(iam: IAMClient): Promise<Map<string, InstanceRoleFound>
       const role = await readListed(iam.send(new ListRoleTagsCommand({ RoleName })));
       if (role === null) continue;
       const one = roleFound(RoleName, Path, role.Tags);
-      found.set(RoleName, { ...one, region: one.region ?? (await regionFromPolicy(iam, RoleName)) });
+      found.set(RoleName, { ...one, region: one.region ?? (await readRegionFromPolicy(iam, RoleName)) });
     }
   }
   return found;
@@ -79,7 +79,7 @@ const below = { PathPrefix: rolePath };
  * Derives a role's region from the SSM parameter ARNs in its inline policy, for older roles whose IAM path has no region. Null if the
  * policy is missing or unreadable.
  */
-async function regionFromPolicy(iam: IAMClient, name: string): Promise<string | null> {
+async function readRegionFromPolicy(iam: IAMClient, name: string): Promise<string | null> {
   try {
     const policy = new GetRolePolicyCommand({ RoleName: name, PolicyName: name });
     const { PolicyDocument = '' } = await iam.send(policy);

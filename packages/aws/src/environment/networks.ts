@@ -34,7 +34,7 @@ export async function listVpcs(ec2: EC2Client): Promise<readonly VpcFound[]> {
 }
 
 /** The region's available availability zones, sorted. */
-export async function availableZones(ec2: EC2Client): Promise<readonly string[]> {
+export async function listAvailableZones(ec2: EC2Client): Promise<readonly string[]> {
   const Filters = [
     { Name: 'state', Values: ['available'] },
     { Name: 'zone-type', Values: ['availability-zone'] },

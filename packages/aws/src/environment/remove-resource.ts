@@ -32,7 +32,7 @@ import type { Resource, ResourceKind } from './resources.js';
  * How often and how long a deletion is retried. It can be blocked by a dependent resource: an instance takes a minute to terminate, and EC2
  * reports that with a further delay.
  */
-const patience = { everyMs: 1_000, deadlineMs: 180_000 };
+const polling = { everyMs: 1_000, deadlineMs: 180_000 };
 
 /** The timeout (ms) for deleting a VPC interface endpoint, which takes minutes. Terraform's AWS provider uses the same. */
 const endpointMs = 600_000;
@@ -43,23 +43,23 @@ const endpointMs = 600_000;
  */
 export async function removeResource(
   ec2: EC2Client,
-  thing: Pick<Resource, 'kind' | 'id' | 'endpoints'>,
+  resource: Pick<Resource, 'kind' | 'id' | 'endpoints'>,
   signal?: AbortSignal,
 ): Promise<void> {
-  const deadlineMs = thing.endpoints === undefined ? patience.deadlineMs : endpointMs;
+  const deadlineMs = resource.endpoints === undefined ? polling.deadlineMs : endpointMs;
   await poll(
     async () => {
       try {
-        const gone = await Promise.all((thing.endpoints ?? []).map((id) => removeEndpoint(ec2, id)));
-        return !gone.includes(false) && (await removers[thing.kind](ec2, thing.id))
+        const gone = await Promise.all((resource.endpoints ?? []).map((id) => removeEndpoint(ec2, id)));
+        return !gone.includes(false) && (await removers[resource.kind](ec2, resource.id))
           ? { kind: 'done', value: undefined }
-          : { kind: 'not-yet', because: `${thing.id} is still being deleted` };
+          : { kind: 'not-yet', because: `${resource.id} is still being deleted` };
       } catch (error) {
         if (isNotFound(error)) return { kind: 'done', value: undefined };
         throw error;
       }
     },
-    { ...patience, deadlineMs, what: `the deletion of ${thing.kind} ${thing.id}`, signal },
+    { ...polling, deadlineMs, what: `the deletion of ${resource.kind} ${resource.id}`, signal },
   );
 }
 

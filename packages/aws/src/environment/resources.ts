@@ -79,51 +79,53 @@ type Reader = (client: EC2Client, Filters: Filter[]) => Promise<readonly Resourc
 
 const readers: Readonly<Record<ResourceKind, Reader>> = {
   instance: async (client, Filters) => {
-    const things: Resource[] = [];
+    const resources: Resource[] = [];
     for await (const { Reservations = [] } of paginateDescribeInstances({ client }, { Filters })) {
       const instances = Reservations.flatMap(({ Instances = [] }) => Instances);
       const there = instances.filter(({ State, Tags }) => State?.Name !== 'terminated' && isOwn(Tags));
-      things.push(...there.map(({ InstanceId, Tags }) => thing('instance', InstanceId, Tags)));
+      resources.push(...there.map(({ InstanceId, Tags }) => toResource('instance', InstanceId, Tags)));
     }
-    return things;
+    return resources;
   },
   // Only detached interfaces are listed, because attached ones are deleted with their instance.
   'network-interface': async (client, Filters) => {
-    const things: Resource[] = [];
+    const resources: Resource[] = [];
     for await (const page of paginateDescribeNetworkInterfaces({ client }, { Filters })) {
       const free = (page.NetworkInterfaces ?? []).filter(({ Attachment }) => Attachment === undefined);
-      things.push(
+      resources.push(
         ...free.map(({ NetworkInterfaceId, TagSet }) =>
-          thing('network-interface', NetworkInterfaceId, TagSet),
+          toResource('network-interface', NetworkInterfaceId, TagSet),
         ),
       );
     }
-    return things;
+    return resources;
   },
   volume: async (client, Filters) => {
-    const things: Resource[] = [];
+    const resources: Resource[] = [];
     for await (const { Volumes = [] } of paginateDescribeVolumes({ client }, { Filters })) {
-      things.push(...Volumes.map(({ VolumeId, Tags }) => thing('volume', VolumeId, Tags)));
+      resources.push(...Volumes.map(({ VolumeId, Tags }) => toResource('volume', VolumeId, Tags)));
     }
-    return things;
+    return resources;
   },
   snapshot: async (client, Filters) => {
-    const things: Resource[] = [];
+    const resources: Resource[] = [];
     const which = { Filters, OwnerIds: ['self'] };
     for await (const { Snapshots = [] } of paginateDescribeSnapshots({ client }, which)) {
-      things.push(...Snapshots.map(({ SnapshotId, Tags }) => thing('snapshot', SnapshotId, Tags)));
+      resources.push(...Snapshots.map(({ SnapshotId, Tags }) => toResource('snapshot', SnapshotId, Tags)));
     }
-    return things.filter(({ backup, expires }) => backup === undefined || expires !== undefined);
+    return resources.filter(({ backup, expires }) => backup === undefined || expires !== undefined);
   },
   'launch-template': async (client, Filters) => {
-    const things: Resource[] = [];
+    const resources: Resource[] = [];
     for await (const page of paginateDescribeLaunchTemplates({ client }, { Filters })) {
       const templates = page.LaunchTemplates ?? [];
-      things.push(
-        ...templates.map(({ LaunchTemplateId, Tags }) => thing('launch-template', LaunchTemplateId, Tags)),
+      resources.push(
+        ...templates.map(({ LaunchTemplateId, Tags }) =>
+          toResource('launch-template', LaunchTemplateId, Tags),
+        ),
       );
     }
-    return things;
+    return resources;
   },
   'security-group': async (client, Filters) => {
     const groups: SecurityGroup[] = [];
@@ -131,52 +133,56 @@ const readers: Readonly<Record<ResourceKind, Reader>> = {
       groups.push(...SecurityGroups);
     return Promise.all(
       groups.map(async ({ GroupId, Tags }) => {
-        const group = thing('security-group', GroupId, Tags);
+        const group = toResource('security-group', GroupId, Tags);
         // List VPC endpoints only for a security group that is tagged as having them, because the operator's IAM policy does not allow that
         // call. None is missed: only isolated clusters have endpoints, and these never outlive their group.
         if (tagOf(Tags, tagKeys.endpoints) === undefined) return group;
-        return { ...group, endpoints: await endpointsOf(client, group) };
+        return { ...group, endpoints: await listEndpoints(client, group) };
       }),
     );
   },
   subnet: async (client, Filters) => {
-    const things: Resource[] = [];
+    const resources: Resource[] = [];
     for await (const { Subnets = [] } of paginateDescribeSubnets({ client }, { Filters })) {
-      things.push(...Subnets.map(({ SubnetId, Tags }) => thing('subnet', SubnetId, Tags)));
+      resources.push(...Subnets.map(({ SubnetId, Tags }) => toResource('subnet', SubnetId, Tags)));
     }
-    return things;
+    return resources;
   },
   'route-table': async (client, Filters) => {
-    const things: Resource[] = [];
+    const resources: Resource[] = [];
     for await (const { RouteTables = [] } of paginateDescribeRouteTables({ client }, { Filters })) {
-      things.push(...RouteTables.map(({ RouteTableId, Tags }) => thing('route-table', RouteTableId, Tags)));
-    }
-    return things;
-  },
-  'internet-gateway': async (client, Filters) => {
-    const things: Resource[] = [];
-    for await (const page of paginateDescribeInternetGateways({ client }, { Filters })) {
-      const gateways = page.InternetGateways ?? [];
-      things.push(
-        ...gateways.map(({ InternetGatewayId, Tags }) => thing('internet-gateway', InternetGatewayId, Tags)),
+      resources.push(
+        ...RouteTables.map(({ RouteTableId, Tags }) => toResource('route-table', RouteTableId, Tags)),
       );
     }
-    return things;
+    return resources;
+  },
+  'internet-gateway': async (client, Filters) => {
+    const resources: Resource[] = [];
+    for await (const page of paginateDescribeInternetGateways({ client }, { Filters })) {
+      const gateways = page.InternetGateways ?? [];
+      resources.push(
+        ...gateways.map(({ InternetGatewayId, Tags }) =>
+          toResource('internet-gateway', InternetGatewayId, Tags),
+        ),
+      );
+    }
+    return resources;
   },
   vpc: async (client, Filters) => {
-    const things: Resource[] = [];
+    const resources: Resource[] = [];
     for await (const { Vpcs = [] } of paginateDescribeVpcs({ client }, { Filters })) {
-      things.push(...Vpcs.map(({ VpcId, Tags }) => thing('vpc', VpcId, Tags)));
+      resources.push(...Vpcs.map(({ VpcId, Tags }) => toResource('vpc', VpcId, Tags)));
     }
-    return things;
+    return resources;
   },
   'key-pair': async (client, Filters) => {
     const { KeyPairs = [] } = await client.send(new DescribeKeyPairsCommand({ Filters }));
-    return KeyPairs.map(({ KeyName, Tags }) => thing('key-pair', KeyName, Tags));
+    return KeyPairs.map(({ KeyName, Tags }) => toResource('key-pair', KeyName, Tags));
   },
 };
 
-async function endpointsOf(
+async function listEndpoints(
   client: EC2Client,
   { environment, cluster = '' }: Resource,
 ): Promise<readonly string[]> {
@@ -192,7 +198,7 @@ function isOwn(tags: readonly Tag[] | undefined): boolean {
   return !isClientAgent(tags) || tagOf(tags, tagKeys.expires) !== undefined;
 }
 
-function thing(kind: ResourceKind, id: string | undefined, tags: readonly Tag[] | undefined): Resource {
+function toResource(kind: ResourceKind, id: string | undefined, tags: readonly Tag[] | undefined): Resource {
   const [subnet, address] = [tagOf(tags, tagKeys.subnet), tagOf(tags, tagKeys.serviceAddress)];
   return {
     kind,

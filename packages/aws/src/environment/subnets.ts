@@ -41,7 +41,7 @@ export interface AddressUse {
 }
 
 /** Every address that is in use in these subnets. */
-export async function addressesIn(
+export async function listUsedAddresses(
   ec2: EC2Client,
   subnets: readonly string[],
 ): Promise<readonly AddressUse[]> {
@@ -82,7 +82,7 @@ export function interfaceName({
 }
 
 /** A subnet's CIDR reservations. */
-export async function reservedBlocks(ec2: EC2Client, SubnetId: string): Promise<readonly string[]> {
+export async function listReservedBlocks(ec2: EC2Client, SubnetId: string): Promise<readonly string[]> {
   const { SubnetIpv4CidrReservations = [] } = await ec2.send(
     new GetSubnetCidrReservationsCommand({ SubnetId }),
   );

@@ -13,7 +13,7 @@ import { guestAnswerSchema } from './protocol.js';
 const askMs = 16_000;
 
 /** The SSH connection to one instance. */
-interface Way {
+interface GuestConnection {
   open(): Promise<SshSession>;
   /** Forgets a session that no longer works. */
   drop(): void;
@@ -21,13 +21,13 @@ interface Way {
 
 /** Runs a mutating script on an instance, unless the lease has expired. Failures are returned as outcomes, never thrown. */
 export async function changeGuest(
-  way: Way,
+  route: GuestConnection,
   what: Pick<GuestQuery<unknown>, 'script' | 'arguments'>,
   lease: { readonly notAfter: number; readonly now: () => number },
 ): Promise<Outcome> {
   let session: SshSession;
   try {
-    session = await way.open();
+    session = await route.open();
   } catch (error) {
     const because = errorMessage(error);
     const isUseless =
@@ -38,7 +38,7 @@ export async function changeGuest(
   try {
     return await queryGuest(session, { ...what, schema: guestAnswerSchema, deadlineMs: askMs });
   } catch (error) {
-    way.drop();
+    route.drop();
     return { kind: 'unknown', because: errorMessage(error) };
   }
 }

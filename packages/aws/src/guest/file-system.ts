@@ -16,7 +16,7 @@ const bytes = z.number().nonnegative();
 const sizeSchema = z.object({ deviceBytes: bytes, fileSystemBytes: bytes, freeBytes: bytes }).nullable();
 
 /** Measures an instance's data volume. Null if it is not mounted. Rejects if the instance does not answer. */
-export function fileSystemSize(session: SshSession): Promise<FileSystemSize | null> {
+export function measureFileSystemSize(session: SshSession): Promise<FileSystemSize | null> {
   const query = { script: fileSystemSizeScript, arguments: [], schema: sizeSchema, deadlineMs: 10_000 };
   return queryGuest(session, query);
 }

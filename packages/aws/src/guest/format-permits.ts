@@ -47,9 +47,9 @@ export class FormatPermits {
       case 'zeroed':
         return this.#zeroed.has(mount.volume) ? 'if-blank' : this.#inspect(mount, call);
       case 'empty':
-        return this.#zeroed.has(mount.volume) ? 'if-blank' : this.#zero(mount, stage.mark, call);
+        return this.#zeroed.has(mount.volume) ? 'if-blank' : this.#checkZeroed(mount, stage.mark, call);
       case 'unmarked':
-        return this.#rules.requireMark === true ? this.#zero(mount, '', call) : 'if-blank';
+        return this.#rules.requireMark === true ? this.#checkZeroed(mount, '', call) : 'if-blank';
     }
   }
 
@@ -68,7 +68,11 @@ export class FormatPermits {
     return { kind: 'refused', because };
   }
 
-  async #zero({ instance, volume }: Mount, mark: string, call: Call): Promise<Mount['format'] | Outcome> {
+  async #checkZeroed(
+    { instance, volume }: Mount,
+    mark: string,
+    call: Call,
+  ): Promise<Mount['format'] | Outcome> {
     // Safety rule: the image formats by itself once it sees zeros and its permission, so the permission is withdrawn before zeroing.
     const refusal = await setInitialise(this.#parts, { instance, volume: null }, call);
     if (refusal !== null) return refusal;

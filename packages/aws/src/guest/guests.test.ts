@@ -19,8 +19,8 @@ function over(
 ) {
   const tags = { CreateTags: [changed], DeleteTags: [changed] };
   const scripted = scriptedParts({ DescribeInstances: [instanceAnswer()], ...tags, ...script }, now);
-  const doors = fakeSshPool({ 'i-1': answer });
-  return { ...scripted, doors, guests: new SshGuests(scripted.parts, doors, 'consul') };
+  const sshPool = fakeSshPool({ 'i-1': answer });
+  return { ...scripted, sshPool, guests: new SshGuests(scripted.parts, sshPool, 'consul') };
 }
 
 const stop = { kind: 'stop-service', instance: 'i-1', volume: 'vol-1' } as const;
@@ -35,9 +35,9 @@ const mount = {
 const start = { kind: 'start-service', instance: 'i-1', node: 'consul-1', mode: 'form' } as const;
 
 test('a service is stopped by a script that root reads from its standard input', async () => {
-  const { guests, doors } = over({ kind: 'done' });
+  const { guests, sshPool } = over({ kind: 'done' });
   expect(await guests.stopService(stop, testCall)).toEqual({ kind: 'done', result: { unmounted: 'yes' } });
-  expect(doors.commands).toEqual(["sudo -n sh -s -- 'consul'"]);
+  expect(sshPool.commands).toEqual(["sudo -n sh -s -- 'consul'"]);
 });
 
 test.each(['again', 'refused'])('the script’s outcome "%s" is passed on with its message', async (kind) => {
@@ -69,22 +69,22 @@ test.each([
 ] as const)(
   'an invalid response leaves the outcome unknown, and the session is dropped: %j',
   async (answer) => {
-    const { guests, doors } = over(answer);
+    const { guests, sshPool } = over(answer);
     expect(await guests.stopService(stop, testCall)).toMatchObject({ kind: 'unknown' });
-    expect(doors.dropped).toEqual(['i-1']);
+    expect(sshPool.dropped).toEqual(['i-1']);
   },
 );
 
 test('no script runs after the lease has expired', async () => {
-  const { guests, doors } = over({ kind: 'done' }, {}, () => testCall.notAfter);
+  const { guests, sshPool } = over({ kind: 'done' }, {}, () => testCall.notAfter);
   expect(await guests.stopService(stop, testCall)).toMatchObject({ kind: 'again' });
-  expect(doors.commands).toEqual([]);
+  expect(sshPool.commands).toEqual([]);
 });
 
 test('a volume that was never initialised may be formatted, and is noted as initialised afterwards', async () => {
-  const { guests, doors, calls, changes } = over({ kind: 'done' }, { DescribeVolumes: [blank] });
+  const { guests, sshPool, calls, changes } = over({ kind: 'done' }, { DescribeVolumes: [blank] });
   expect(await guests.mount(mount, testCall)).toMatchObject({ kind: 'done' });
-  expect(doors.commands).toEqual(["sudo -n sh -s -- 'vol-1' 'consul-1' 'if-blank' 'consul'"]);
+  expect(sshPool.commands).toEqual(["sudo -n sh -s -- 'vol-1' 'consul-1' 'if-blank' 'consul'"]);
   expect(changes()).toEqual(['CreateTags', 'CreateTags']);
   const tagged = calls.filter((one) => one.get('Action') === 'CreateTags');
   expect(
@@ -97,9 +97,9 @@ test('a volume that was never initialised may be formatted, and is noted as init
 
 // Safety rule: a volume that is tagged as initialised is not formatted even on request, because that would erase its data.
 test('a volume that was initialised is never formatted again, even when asked', async () => {
-  const { guests, doors, changes } = over({ kind: 'done' }, { DescribeVolumes: [used] });
+  const { guests, sshPool, changes } = over({ kind: 'done' }, { DescribeVolumes: [used] });
   expect(await guests.mount(mount, testCall)).toMatchObject({ kind: 'done' });
-  expect(doors.commands).toEqual(["sudo -n sh -s -- 'vol-1' 'consul-1' 'never' 'consul'"]);
+  expect(sshPool.commands).toEqual(["sudo -n sh -s -- 'vol-1' 'consul-1' 'never' 'consul'"]);
   expect(changes()).toEqual(['DeleteTags', 'CreateTags']);
 });
 
@@ -117,15 +117,15 @@ test('a volume that could not be mounted is not noted as initialised', async () 
 });
 
 test('a node of another cluster is not mounted here', async () => {
-  const { guests, doors } = over({ kind: 'done' });
+  const { guests, sshPool } = over({ kind: 'done' });
   expect(await guests.mount({ ...mount, cluster: 'etcd' }, testCall)).toMatchObject({ kind: 'refused' });
-  expect(doors.commands).toEqual([]);
+  expect(sshPool.commands).toEqual([]);
 });
 
 test('a service that bootstraps a cluster gets the permission, after its volume is tagged as initialised', async () => {
-  const { guests, doors, calls } = over({ kind: 'done' });
+  const { guests, sshPool, calls } = over({ kind: 'done' });
   expect(await guests.startService(start, testCall)).toMatchObject({ kind: 'done' });
-  expect(doors.commands).toEqual(["sudo -n sh -s -- 'consul' 'form' '10.0.0.16'"]);
+  expect(sshPool.commands).toEqual(["sudo -n sh -s -- 'consul' 'form' '10.0.0.16'"]);
   const tagged = calls.filter((one) => one.get('Action') === 'CreateTags');
   expect(tagged.map((one) => one.get('Tag.1.Key'))).toEqual(['moult:initialised', 'moult:initialise']);
 });
@@ -133,15 +133,15 @@ test('a service that bootstraps a cluster gets the permission, after its volume 
 // Safety rule: the instance tag that permits bootstrapping must be removed before a member rejoins, or the member could form a second
 // cluster.
 test('a rejoining service is started only without the permission to bootstrap', async () => {
-  const { guests, doors, changes } = over({ kind: 'done' });
+  const { guests, sshPool, changes } = over({ kind: 'done' });
   expect(await guests.startService({ ...start, mode: 'rejoin' }, testCall)).toMatchObject({ kind: 'done' });
-  expect(doors.commands).toEqual(["sudo -n sh -s -- 'consul' 'rejoin' '10.0.0.16'"]);
+  expect(sshPool.commands).toEqual(["sudo -n sh -s -- 'consul' 'rejoin' '10.0.0.16'"]);
   expect(changes()).toEqual(['CreateTags', 'DeleteTags']);
 });
 
 test('the log of a service that does not start is quoted without secrets', async () => {
-  const { parts, doors } = over({ kind: 'refused', because: 'token=abc, and a-stored-value' });
-  const guests = new SshGuests(parts, doors, 'consul', {
+  const { parts, sshPool } = over({ kind: 'refused', because: 'token=abc, and a-stored-value' });
+  const guests = new SshGuests(parts, sshPool, 'consul', {
     readSecrets: () => Promise.resolve(['a-stored-value']),
   });
   expect(await guests.startService(start, testCall)).toEqual({
@@ -152,12 +152,12 @@ test('the log of a service that does not start is quoted without secrets', async
 
 test('a machine of another cluster gets no permission', async () => {
   const foreign = instanceAnswer({ tags: { ...owner, 'moult:environment': 'prod' } });
-  const { guests, doors } = over(
+  const { guests, sshPool } = over(
     { kind: 'done' },
     { DescribeInstances: [foreign], DescribeVolumes: [blank] },
   );
   expect(await guests.mount(mount, testCall)).toMatchObject({ kind: 'refused' });
-  expect(doors.commands).toEqual([]);
+  expect(sshPool.commands).toEqual([]);
 });
 
 test('the adapter rejects a service name that is not a valid systemd unit name', () => {

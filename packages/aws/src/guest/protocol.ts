@@ -1,4 +1,4 @@
-import type { DisksSeen, Outcome, ServiceCrash } from '@moult/rolling-upgrade/internal';
+import type { ObservedDisks, Outcome, ServiceCrash } from '@moult/rolling-upgrade/internal';
 import { redactLog } from '@moult/service';
 import { z } from 'zod';
 
@@ -40,7 +40,7 @@ export interface GuestStatus {
   /** The addresses that are both in the instance metadata (`local-ipv4s`) and configured on its interface. */
   readonly addresses: readonly string[];
   /** Disk usage, if the instance can report it. */
-  readonly disks?: DisksSeen;
+  readonly disks?: ObservedDisks;
   /** Present while systemd waits to restart the service. */
   readonly crash?: ServiceCrash;
   /** Present if the service is stopped because systemd killed it at its stop timeout. */

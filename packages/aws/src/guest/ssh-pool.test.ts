@@ -19,7 +19,7 @@ function consoleOf({ hostKey }: TestServer): string {
   return `<output>${Buffer.from(block).toString('base64')}</output>`;
 }
 
-function doorsTo(
+function createPool(
   server: TestServer,
   consoles: readonly Scripted[],
   store: MemoryS3 = new MemoryS3(),
@@ -28,58 +28,58 @@ function doorsTo(
   const scripted = scriptedEc2({ DescribeInstances: [instanceAnswer()], GetConsoleOutput: consoles });
   const { user, auth, port = 22 } = server.target;
   const pins = new S3Pins(store.client(), place);
-  const doors = new SshPool({
+  const sshPool = new SshPool({
     ec2Reads: scripted.ec2,
     pins,
     login: { user, auth, ...(lastsMs === undefined ? {} : { lastsMs }) },
     hostOf: () => '127.0.0.1',
     port,
   });
-  return { ...scripted, doors, store, [Symbol.asyncDispose]: () => doors[Symbol.asyncDispose]() };
+  return { ...scripted, sshPool, store, [Symbol.asyncDispose]: () => sshPool[Symbol.asyncDispose]() };
 }
 
 test('a machine’s keys are read from its console once, pinned, and its session is kept', async () => {
   await using server = await startServer(hello);
-  await using all = doorsTo(server, [consoleOf(server)]);
-  const { doors, calls, store } = all;
-  const session = await doors.open('i-1', 5_000);
-  expect(await doors.open('i-1', 5_000)).toBe(session);
+  await using all = createPool(server, [consoleOf(server)]);
+  const { sshPool, calls, store } = all;
+  const session = await sshPool.open('i-1', 5_000);
+  expect(await sshPool.open('i-1', 5_000)).toBe(session);
   expect((await session.exec('hi', { deadlineMs: 5_000 })).stdout).toBe('hello');
   expect([...store.objects.keys()]).toEqual(['pins/test/i-1.json']);
-  doors.drop('i-1');
-  expect(await doors.open('i-1', 5_000)).not.toBe(session);
+  sshPool.drop('i-1');
+  expect(await sshPool.open('i-1', 5_000)).not.toBe(session);
   expect(calls.filter((one) => one.get('Action') === 'GetConsoleOutput')).toHaveLength(1);
 });
 
 test('a closed session is replaced for the next caller', async () => {
   await using server = await startServer(hello);
-  await using all = doorsTo(server, [consoleOf(server)]);
-  const first = await all.doors.open('i-1', 5_000);
+  await using all = createPool(server, [consoleOf(server)]);
+  const first = await all.sshPool.open('i-1', 5_000);
   await first[Symbol.asyncDispose]();
   await first.over;
-  const second = await all.doors.open('i-1', 5_000);
+  const second = await all.sshPool.open('i-1', 5_000);
   expect((await second.exec('hi', { deadlineMs: 5_000 })).stdout).toBe('hello');
 });
 
 // Safety rule: a member must not appear unreachable only because a tunnel limits the lifetime of connections.
 test('a session with a limited lifetime is replaced in time, and the old one keeps its channels', async () => {
   await using server = await startServer(hello);
-  await using all = doorsTo(server, [consoleOf(server)], new MemoryS3(), 1_000);
-  const first = await all.doors.open('i-1', 5_000);
+  await using all = createPool(server, [consoleOf(server)], new MemoryS3(), 1_000);
+  const first = await all.sshPool.open('i-1', 5_000);
   await expect
-    .poll(async () => (await all.doors.open('i-1', 5_000)) === first, { timeout: 5_000 })
+    .poll(async () => (await all.sshPool.open('i-1', 5_000)) === first, { timeout: 5_000 })
     .toBe(false);
   expect((await first.exec('hi', { deadlineMs: 5_000 })).stdout).toBe('hello');
 });
 
 test('pinned keys still work after the console output has been overwritten', async () => {
   await using server = await startServer(hello);
-  const first = doorsTo(server, [consoleOf(server)]);
-  await first.doors.open('i-1', 5_000);
-  await first.doors[Symbol.asyncDispose]();
-  await using all = doorsTo(server, ['<output></output>'], first.store);
-  const { doors, calls } = all;
-  await doors.open('i-1', 5_000);
+  const first = createPool(server, [consoleOf(server)]);
+  await first.sshPool.open('i-1', 5_000);
+  await first.sshPool[Symbol.asyncDispose]();
+  await using all = createPool(server, ['<output></output>'], first.store);
+  const { sshPool, calls } = all;
+  await sshPool.open('i-1', 5_000);
   expect(calls.map((one) => one.get('Action'))).toEqual(['DescribeInstances']);
 });
 
@@ -87,28 +87,28 @@ test('pinned keys still work after the console output has been overwritten', asy
 test('no login is attempted on a host whose key differs from the pinned one', async () => {
   await using machine = await startServer(hello);
   await using impostor = await startServer(hello);
-  await using all = doorsTo(impostor, [consoleOf(machine)]);
-  const { doors } = all;
-  await expect(doors.open('i-1', 5_000)).rejects.toMatchObject({ failure: 'host-key' });
+  await using all = createPool(impostor, [consoleOf(machine)]);
+  const { sshPool } = all;
+  await expect(sshPool.open('i-1', 5_000)).rejects.toMatchObject({ failure: 'host-key' });
   expect(impostor.logins()).toBe(0);
 });
 
 test('a console without keys does not block the caller', async () => {
   await using server = await startServer(hello);
-  await using all = doorsTo(server, ['<output></output>']);
-  const { doors } = all;
-  await expect(doors.open('i-1', 100)).rejects.toThrow('i-1 accepts no SSH login yet');
+  await using all = createPool(server, ['<output></output>']);
+  const { sshPool } = all;
+  await expect(sshPool.open('i-1', 100)).rejects.toThrow('i-1 accepts no SSH login yet');
 });
 
 test('a caller that times out gets the error of the previous login', async () => {
   await using server = await startServer(hello);
   const auth = { kind: 'key', privateKey: newLoginKey('stranger').privateKey } as const;
   const target = { ...server.target, auth };
-  await using all = doorsTo({ ...server, target }, [consoleOf(server), '<output></output>']);
-  await expect(all.doors.open('i-1', 5_000)).rejects.toThrow('refuses the login');
+  await using all = createPool({ ...server, target }, [consoleOf(server), '<output></output>']);
+  await expect(all.sshPool.open('i-1', 5_000)).rejects.toThrow('refuses the login');
   // Without pinned keys, the next login waits for the console, so it cannot fail before its caller times out.
   all.store.objects.clear();
-  await expect(all.doors.open('i-1', 0)).rejects.toThrow(
+  await expect(all.sshPool.open('i-1', 0)).rejects.toThrow(
     /^i-1 accepts no SSH login yet; last error: i-1 .*refuses the login/,
   );
 });

@@ -203,7 +203,7 @@ export class SshPool implements AsyncDisposable {
     const host = hostOf(await describeInstance(ec2Reads, instance));
     measure();
     if (host === undefined) throw new Error(`${instance} has no address yet`);
-    const hostKeys = this.#keys.get(instance) ?? (await this.#keysOf(instance));
+    const hostKeys = this.#keys.get(instance) ?? (await this.#readPinnedKeys(instance));
     const session = await open(
       { name: instance, host, port, ...login, hostKeys },
       { signal, roundTrip: this.#roundTrip },
@@ -213,11 +213,11 @@ export class SshPool implements AsyncDisposable {
     return session;
   }
 
-  async #keysOf(instance: string): Promise<readonly HostKey[]> {
+  async #readPinnedKeys(instance: string): Promise<readonly HostKey[]> {
     const { ec2Reads, pins } = this.#parts;
     const known = await pins.keysOf(instance);
     if (known !== null) return known;
-    const patience = { deadlineMs: consoleMs, signal: this.#closing.signal };
-    return pins.pin(instance, await readHostKeys(ec2Reads, instance, patience));
+    const polling = { deadlineMs: consoleMs, signal: this.#closing.signal };
+    return pins.pin(instance, await readHostKeys(ec2Reads, instance, polling));
   }
 }

@@ -1,5 +1,5 @@
 import { type Environment, variable } from './variables.js';
-import { hasProxySettings, proxyAgent } from './proxy-agent.js';
+import { hasProxySettings, createProxyAgent } from './proxy-agent.js';
 
 /** `fetch` with the proxy and certificate authorities from the environment variables. */
 export async function fetchOutside(
@@ -11,7 +11,7 @@ export async function fetchOutside(
   // If NODE_USE_ENV_PROXY is set, newer Node.js versions apply the proxy variables themselves, with rules that differ from Moult's.
   const isLeftToNode = variable(environment, 'NODE_USE_ENV_PROXY') === undefined;
   if (isLeftToNode && !hasProxySettings(environment)) return fetch(url, init);
-  const [undici, dispatcher] = await Promise.all([import('undici'), proxyAgent(environment)]);
+  const [undici, dispatcher] = await Promise.all([import('undici'), createProxyAgent(environment)]);
   // undici's `Response` is compatible with Node's, which is an older copy of it.
   return undici.fetch(url, { ...init, dispatcher });
 }

@@ -1,7 +1,7 @@
 import { buildQueryString, type HttpRequest, HttpResponse } from '@smithy/core/protocols';
 import type { Agent, Dispatcher } from 'undici';
 import type { Environment } from './variables.js';
-import { proxyAgent } from './proxy-agent.js';
+import { createProxyAgent } from './proxy-agent.js';
 
 /** Hop-by-hop headers. They are not signed, and undici sets its own. */
 const hopByHopHeaders = /^(expect|connection|transfer-encoding)$/i;
@@ -32,7 +32,7 @@ export class OutsideHandler {
     const query = buildQueryString(request.query);
     const origin = `${protocol}//${hostname}${port === undefined ? '' : `:${String(port)}`}`;
     try {
-      const dispatcher = await (this.#agent ??= proxyAgent(this.#environment));
+      const dispatcher = await (this.#agent ??= createProxyAgent(this.#environment));
       const answer = await dispatcher.request({
         origin,
         path: query === '' ? path : `${path}?${query}`,

@@ -11,7 +11,7 @@ import { GetObjectCommand, PutObjectCommand } from '@aws-sdk/client-s3';
 import { afterEach, expect, test, vi } from 'vitest';
 import { closeClients, newClients } from '../calls/clients.js';
 import { failureOf } from '../calls/failure-of.js';
-import { callerIdentity } from '../environment/account.js';
+import { readCallerIdentity } from '../environment/account.js';
 import { startProxy } from '../testing/proxy.js';
 import { fetchOutside } from './fetch-outside.js';
 
@@ -33,7 +33,7 @@ test('SDK requests and responses go through the proxy from the environment', asy
   });
   vi.stubEnv('HTTP_PROXY', proxy.url);
   const clients = newClients({ endpoint: 'http://cloud.test', region: 'us-east-1', credentials });
-  expect((await callerIdentity(clients.sts)).account).toBe('123456789012');
+  expect((await readCallerIdentity(clients.sts)).account).toBe('123456789012');
   const at = { Bucket: 'state', Key: 'a b' };
   await clients.s3.send(new PutObjectCommand({ ...at, Body: 'hello' }));
   const { Body } = await clients.s3.send(new GetObjectCommand(at));
@@ -49,7 +49,7 @@ test('a local cloud is called directly', async () => {
   await using cloud = await startProxy((_request, response) => response.end(identity));
   vi.stubEnv('HTTP_PROXY', proxy.url);
   const clients = newClients({ endpoint: cloud.url, region: 'us-east-1', credentials });
-  expect((await callerIdentity(clients.sts)).account).toBe('123456789012');
+  expect((await readCallerIdentity(clients.sts)).account).toBe('123456789012');
   closeClients(clients);
   expect(proxy.seen).toEqual([]);
 });
@@ -58,7 +58,7 @@ test('a proxy’s refusal is reported, and nothing is sent', async () => {
   await using proxy = await startProxy((_request, response) => response.end());
   vi.stubEnv('HTTPS_PROXY', proxy.url);
   const clients = newClients({ endpoint: 'https://cloud.test', region: 'us-east-1', credentials });
-  const error: unknown = await callerIdentity(clients.sts).catch((reason: unknown) => reason);
+  const error: unknown = await readCallerIdentity(clients.sts).catch((reason: unknown) => reason);
   closeClients(clients);
   expect(failureOf(error).because).toMatch(/\bproxy\b.* https:\/\/cloud\.test/);
 });
@@ -82,7 +82,7 @@ test('a tunnel accepts only a server certificate signed by a CA in AWS_CA_BUNDLE
   vi.stubEnv('HTTPS_PROXY', proxy.url);
   vi.stubEnv('AWS_CA_BUNDLE', cert);
   const clients = newClients({ endpoint: 'https://cloud.test', region: 'us-east-1', credentials });
-  expect((await callerIdentity(clients.sts)).account).toBe('123456789012');
+  expect((await readCallerIdentity(clients.sts)).account).toBe('123456789012');
   closeClients(clients);
   server.closeAllConnections();
   server.close();

@@ -17,7 +17,7 @@ export function hasProxySettings(environment: Environment): boolean {
  * An undici agent that applies the environment's proxy rules per host, and its certificate authorities. undici is loaded on demand, so that
  * commands without a proxy start faster.
  */
-export async function proxyAgent(environment: Environment): Promise<Agent> {
+export async function createProxyAgent(environment: Environment): Promise<Agent> {
   const { Agent, Pool, ProxyAgent } = await import('undici');
   const authorities = authoritiesOf(environment);
   const tls = authorities === undefined ? {} : { ca: [...authorities] };

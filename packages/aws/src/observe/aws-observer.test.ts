@@ -10,7 +10,7 @@ const mine = { 'moult:environment': 'test', 'moult:cluster': 'consul', 'moult:no
 const noVolume = '<volumeSet/>';
 const noSnapshot = '<snapshotSet/>';
 
-function eyesOn(
+function createObserver(
   script: Readonly<Record<string, readonly Scripted[]>>,
   guests: Readonly<Record<string, GuestScripted>> = {},
   now: () => number = () => 42,
@@ -22,9 +22,9 @@ function eyesOn(
     DescribeSnapshots: [noSnapshot],
   };
   const scripted = scriptedParts({ ...none, ...script });
-  const doors = fakeSshPool(guests);
-  const observer = new AwsObserver({ ...scripted.parts, site, doors, service: 'consul', now });
-  return { ...scripted, doors, observer };
+  const sshPool = fakeSshPool(guests);
+  const observer = new AwsObserver({ ...scripted.parts, site, doors: sshPool, service: 'consul', now });
+  return { ...scripted, sshPool, observer };
 }
 
 /** Blocks the first call until `letGo` is called. */
@@ -43,10 +43,10 @@ function holdFirst(ec2: { readonly config: { requestHandler: unknown } }): { let
 }
 
 const instance = async (answer: string) =>
-  (await eyesOn({ DescribeInstances: [answer] }).observer.cloud('consul', ['vol-1'])).instances;
+  (await createObserver({ DescribeInstances: [answer] }).observer.cloud('consul', ['vol-1'])).instances;
 
 test('a cluster is observed in three calls, by its tags and volume ids', async () => {
-  const { observer, calls } = eyesOn({});
+  const { observer, calls } = createObserver({});
   await observer.cloud('consul', ['vol-1', 'vol-2']);
   expect(calls.map((one) => one.get('Action')).sort()).toEqual([
     'DescribeInstances',
@@ -62,12 +62,12 @@ test('a cluster is observed in three calls, by its tags and volume ids', async (
 test('pages are followed to the last', async () => {
   const page = (next: string): string => `${instanceAnswer()}<nextToken>${next}</nextToken>`;
   const script = { DescribeInstances: [page('a'), page('b'), instanceAnswer()] };
-  const { observer } = eyesOn(script);
+  const { observer } = createObserver(script);
   expect((await observer.cloud('consul', ['vol-1'])).instances).toHaveLength(3);
 });
 
 test('a cluster without volumes does not list all volumes of the account', async () => {
-  const { observer, calls } = eyesOn({});
+  const { observer, calls } = createObserver({});
   await observer.cloud('consul', []);
   expect(calls.map((one) => one.get('Action'))).toEqual(['DescribeInstances']);
 });
@@ -114,7 +114,7 @@ test.each([
   ['detaching', 'detaching'],
   ['busy', 'detaching'],
 ] as const)('a volume that EC2 calls %s is %s', async (state, kind) => {
-  const { observer } = eyesOn({ DescribeVolumes: [volumeAnswer({ state })] });
+  const { observer } = createObserver({ DescribeVolumes: [volumeAnswer({ state })] });
   expect((await observer.cloud('consul', ['vol-1'])).volumes).toMatchObject([
     { attachment: { kind, instance: 'i-1' } },
   ]);
@@ -122,7 +122,7 @@ test.each([
 
 test('a volume without the tag is blank, with it initialised, whatever its value', async () => {
   const history = async (tags: Record<string, string>) => {
-    const { observer } = eyesOn({ DescribeVolumes: [volumeAnswer({ tags })] });
+    const { observer } = createObserver({ DescribeVolumes: [volumeAnswer({ tags })] });
     return (await observer.cloud('consul', ['vol-1'])).volumes[0]?.history;
   };
   expect(await history(mine)).toBe('blank');
@@ -133,7 +133,7 @@ test('snapshots without a plan are not the engine’s', async () => {
   const one = (id: string, tags: Record<string, string>): string =>
     `<item><snapshotId>${id}</snapshotId><volumeId>vol-1</volumeId><status>completed</status>${tagSet(tags)}</item>`;
   const answer = `<snapshotSet>${one('snap-1', { 'moult:plan': 'p' })}${one('snap-2', {})}</snapshotSet>`;
-  const { observer } = eyesOn({ DescribeSnapshots: [answer] });
+  const { observer } = createObserver({ DescribeSnapshots: [answer] });
   expect((await observer.cloud('consul', ['vol-1'])).snapshots).toEqual([
     { id: 'snap-1', volume: 'vol-1', plan: 'p', state: 'completed' },
   ]);
@@ -147,7 +147,7 @@ test('an EC2 response that lacks a required field is rejected, naming it', async
 });
 
 test('an unreachable cloud is an error, not an empty cluster', async () => {
-  const { observer } = eyesOn({ DescribeVolumes: [{ code: 'UnauthorizedOperation', status: 403 }] });
+  const { observer } = createObserver({ DescribeVolumes: [{ code: 'UnauthorizedOperation', status: 403 }] });
   await expect(observer.cloud('consul', ['vol-1'])).rejects.toMatchObject({ name: 'UnauthorizedOperation' });
   await expect(observer.cloud('etcd', [])).rejects.toThrow('This observer is for consul, not for etcd.');
 });
@@ -160,7 +160,7 @@ const status = {
 };
 
 test('each instance is queried directly, and an unreachable one is reported with the reason', async () => {
-  const { observer } = eyesOn({}, { 'i-1': status });
+  const { observer } = createObserver({}, { 'i-1': status });
   expect(await observer.guests(['i-1', 'i-2'])).toEqual([
     {
       instance: 'i-1',
@@ -176,16 +176,18 @@ test('each instance is queried directly, and an unreachable one is reported with
 });
 
 test('an observation keeps the sessions to running instances, and closes all others', async () => {
-  const { observer, doors } = eyesOn({ DescribeInstances: [instanceAnswer({ tags: mine }), noInstance] });
+  const { observer, sshPool } = createObserver({
+    DescribeInstances: [instanceAnswer({ tags: mine }), noInstance],
+  });
   await observer.cloud('consul', ['vol-1']);
   await observer.guests([]);
   await observer.cloud('consul', ['vol-1']);
-  expect(doors.kept).toEqual([['i-1'], []]);
+  expect(sshPool.kept).toEqual([['i-1'], []]);
 });
 
 test('simultaneous callers share one response, and a later caller gets a new one', async () => {
   let now = 0;
-  const { observer, calls } = eyesOn({}, {}, () => now);
+  const { observer, calls } = createObserver({}, {}, () => now);
   const [one, other] = await Promise.all([
     observer.cloud('consul', ['vol-1']),
     observer.cloud('consul', ['vol-1']),
@@ -202,7 +204,7 @@ test('simultaneous callers share one response, and a later caller gets a new one
 
 test('an observation that finishes after a later one returns its own result', async () => {
   let now = 0;
-  const { observer, parts } = eyesOn({}, {}, () => now);
+  const { observer, parts } = createObserver({}, {}, () => now);
   const late = holdFirst(parts.ec2Reads);
   const early = observer.cloud('consul', ['vol-1']);
   now = 51;
@@ -214,16 +216,16 @@ test('an observation that finishes after a later one returns its own result', as
 // Safety rule: the engine identifies a volume by cluster and node name only, so another environment's volume must get other names.
 test('a volume of the same node in another environment does not look like ours', async () => {
   const volume = { ...status.volume, environment: 'prod' };
-  const { observer } = eyesOn({}, { 'i-1': { ...status, volume } });
+  const { observer } = createObserver({}, { 'i-1': { ...status, volume } });
   expect(await observer.guests(['i-1'])).toMatchObject([{ answer: { volume: { cluster: 'prod/consul' } } }]);
 });
 
 test('an instance with an invalid response counts as unreachable, and its session is dropped', async () => {
-  const { observer, doors } = eyesOn({}, { 'i-1': { ...status, service: 'dunno' } });
+  const { observer, sshPool } = createObserver({}, { 'i-1': { ...status, service: 'dunno' } });
   const [seen] = await observer.guests(['i-1']);
   expect(seen?.answer).toMatchObject({ kind: 'silent' });
   expect(JSON.stringify(seen?.answer)).toContain('i-1 returned an unexpected answer in service');
-  expect(doors.dropped).toEqual(['i-1']);
+  expect(sshPool.dropped).toEqual(['i-1']);
 });
 
 /** A cluster that is large enough for observations to cover only some nodes. */
@@ -244,20 +246,22 @@ const sentTo = (calls: readonly URLSearchParams[], action: string): readonly str
 test('a partial observation of a large cluster covers those nodes, and closes sessions to terminated instances', async () => {
   const gone = instanceAnswer({ tags: mine, state: 'terminated' });
   const script = { DescribeInstances: [instanceAnswer({ tags: mine }), gone] };
-  const { observer, calls, doors } = eyesOn(script, {}, () => 42, large);
+  const { observer, calls, sshPool } = createObserver(script, {}, () => 42, large);
   await observer.cloud('consul', ['vol-1'], ['consul-1']);
   expect(sentTo(calls, 'DescribeInstances')).toEqual(expect.arrayContaining(['tag:moult:node', 'consul-1']));
-  expect(doors.dropped).toEqual([]);
+  expect(sshPool.dropped).toEqual([]);
   await observer.cloud('consul', ['vol-1'], ['consul-1']);
-  expect(doors.dropped).toEqual(['i-1']);
-  expect(doors.kept).toEqual([]);
+  expect(sshPool.dropped).toEqual(['i-1']);
+  expect(sshPool.kept).toEqual([]);
 });
 
 test('a small cluster is always observed as a whole', async () => {
-  const { observer, calls, doors } = eyesOn({ DescribeVolumes: [volumeAnswer({ state: 'attached' })] });
+  const { observer, calls, sshPool } = createObserver({
+    DescribeVolumes: [volumeAnswer({ state: 'attached' })],
+  });
   expect((await observer.cloud('consul', [], ['consul-2'])).volumes).toEqual([]);
   expect(sentTo(calls, 'DescribeInstances')).not.toContain('tag:moult:node');
-  expect(doors.kept).toEqual([[]]);
+  expect(sshPool.kept).toEqual([[]]);
   expect(await observer.instanceOf('consul-1')).toBe('i-1');
   expect(calls).toHaveLength(2);
 });
@@ -266,7 +270,7 @@ describe('a member’s instance', () => {
   const attached = volumeAnswer({ state: 'attached' });
 
   test('is taken from the observation in flight', async () => {
-    const { observer, calls } = eyesOn({ DescribeVolumes: [attached] });
+    const { observer, calls } = createObserver({ DescribeVolumes: [attached] });
     const [, instance] = await Promise.all([
       observer.cloud('consul', ['vol-1']),
       observer.instanceOf('consul-1'),
@@ -278,7 +282,7 @@ describe('a member’s instance', () => {
   test('is queried again if the cached one is too old', async () => {
     let now = 0;
     const moved = volumeAnswer({ state: 'attached', instance: 'i-2' });
-    const { observer, calls } = eyesOn({ DescribeVolumes: [attached, moved] }, {}, () => now);
+    const { observer, calls } = createObserver({ DescribeVolumes: [attached, moved] }, {}, () => now);
     expect(await observer.instanceOf('consul-1')).toBe('i-1');
     now = 60_000;
     expect(await observer.instanceOf('consul-1')).toBe('i-1');
@@ -288,11 +292,11 @@ describe('a member’s instance', () => {
   });
 
   test('is unknown while its volume is moving, and a cloud error is reported', async () => {
-    const { observer } = eyesOn({ DescribeVolumes: [volumeAnswer({ state: 'attaching' })] });
+    const { observer } = createObserver({ DescribeVolumes: [volumeAnswer({ state: 'attaching' })] });
     await expect(observer.instanceOf('consul-1')).rejects.toThrow(
       'the volume of consul-1 is attached to no instance',
     );
-    const denied = eyesOn({ DescribeVolumes: [{ code: 'UnauthorizedOperation', status: 403 }] });
+    const denied = createObserver({ DescribeVolumes: [{ code: 'UnauthorizedOperation', status: 403 }] });
     await expect(denied.observer.instanceOf('consul-1')).rejects.toMatchObject({
       name: 'UnauthorizedOperation',
     });

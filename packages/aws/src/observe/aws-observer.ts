@@ -1,9 +1,9 @@
 import type { EC2Client } from '@aws-sdk/client-ec2';
 import {
-  type CloudSeen,
+  type ObservedCloud,
   errorMessage,
-  type GuestSeen,
-  type InstanceSeen,
+  type ObservedGuest,
+  type ObservedInstance,
   type Observer,
 } from '@moult/rolling-upgrade/internal';
 import { filterValues } from '../ec2/by-ids.js';
@@ -18,7 +18,7 @@ import {
   type GuestStatus,
 } from '../guest/protocol.js';
 import { statusScript } from '../guest/scripts/status.js';
-import { lookAtCloud, lookAtVolumes } from './cloud.js';
+import { observeCloud, observeVolumes } from './cloud.js';
 import { CredentialsWatch } from './credentials-expiry.js';
 import { VolumePlaces } from './volume-places.js';
 
@@ -62,11 +62,11 @@ export class AwsObserver implements Observer {
   readonly #credentials: CredentialsWatch;
   readonly #places: VolumePlaces;
   readonly #volumes: ReadonlyMap<string, string>;
-  #lookedAt = -Infinity;
+  #observedAt = -Infinity;
   #finding: Promise<void> | undefined;
   /** The latest observation's query of volumes. It resolves once they are noted, or the observation has failed. */
   #placing: { readonly at: number; readonly noted: Promise<void> } | undefined;
-  #asking: { readonly what: string; readonly at: number; readonly seen: Promise<CloudSeen> } | undefined;
+  #asking: { readonly what: string; readonly at: number; readonly seen: Promise<ObservedCloud> } | undefined;
 
   constructor(parts: AwsObserverOptions) {
     this.#parts = { ...parts, service: serviceName.parse(parts.service) };
@@ -79,7 +79,11 @@ export class AwsObserver implements Observer {
    * Rejects if an EC2 call fails, because a partial observation would look like a cluster without instances. Simultaneous identical
    * queries, such as the run's and its member connections', share one set of calls.
    */
-  async cloud(cluster: string, volumes: readonly string[], nodes?: readonly string[]): Promise<CloudSeen> {
+  async cloud(
+    cluster: string,
+    volumes: readonly string[],
+    nodes?: readonly string[],
+  ): Promise<ObservedCloud> {
     const { site, now } = this.#parts;
     if (cluster !== site.cluster)
       throw new Error(`This observer is for ${site.cluster}, not for ${cluster}.`);
@@ -87,7 +91,7 @@ export class AwsObserver implements Observer {
     const at = now();
     const before = this.#asking;
     if (before?.what === what && at - before.at <= sameMomentMs) return before.seen;
-    const seen = this.#cloud(volumes, nodes);
+    const seen = this.#observeCloud(volumes, nodes);
     this.#asking = { what, at, seen };
     try {
       return await seen;
@@ -97,26 +101,29 @@ export class AwsObserver implements Observer {
   }
 
   /** Clears the query in flight, unless a newer one has replaced it. */
-  #forget(seen: Promise<CloudSeen>): void {
+  #forget(seen: Promise<ObservedCloud>): void {
     if (this.#asking?.seen === seen) this.#asking = undefined;
   }
 
-  async #cloud(volumes: readonly string[], nodes: readonly string[] | undefined): Promise<CloudSeen> {
+  async #observeCloud(
+    volumes: readonly string[],
+    nodes: readonly string[] | undefined,
+  ): Promise<ObservedCloud> {
     const { ec2Reads, site, now, doors: sshPool } = this.#parts;
     const at = now();
     const isWhole = nodes === undefined || site.nodes.length <= smallCluster;
     const beside = nodes === undefined ? [] : this.#volumesToRefresh(volumes, at);
     let markNoted = (): void => undefined;
     this.#placing = { at, noted: new Promise((resolve) => (markNoted = resolve)) };
-    const onVolumes = (found: CloudSeen['volumes']): void => {
+    const onVolumes = (found: ObservedCloud['volumes']): void => {
       this.#places.note([...volumes, ...beside], found, at);
       markNoted();
     };
     const [seen, credentialsEnd] = await Promise.all([
-      lookAtCloud(ec2Reads, site, { volumes, beside, nodes: isWhole ? undefined : nodes, onVolumes }),
+      observeCloud(ec2Reads, site, { volumes, beside, nodes: isWhole ? undefined : nodes, onVolumes }),
       this.#credentials.end(),
     ]).finally(markNoted);
-    const isAlive = ({ state }: InstanceSeen): boolean => state === 'running' || state === 'pending';
+    const isAlive = ({ state }: ObservedInstance): boolean => state === 'running' || state === 'pending';
     if (isWhole) sshPool.keepOnly(seen.instances.filter(isAlive).map(({ id }) => id));
     else for (const gone of seen.instances) if (!isAlive(gone)) sshPool.drop(gone.id);
     return { ...seen, volumes: seen.volumes.filter(({ id }) => volumes.includes(id)), credentialsEnd };
@@ -129,8 +136,8 @@ export class AwsObserver implements Observer {
    */
   #volumesToRefresh(volumes: readonly string[], at: number): readonly string[] {
     const { size } = this.#volumes;
-    const sinceMs = at - this.#lookedAt;
-    this.#lookedAt = at;
+    const sinceMs = at - this.#observedAt;
+    this.#observedAt = at;
     const due = size <= smallCluster ? size : Math.ceil((2 * size * sinceMs) / placeMs);
     return this.#places.longestUnseen(Math.min(due, filterValues - volumes.length), volumes);
   }
@@ -147,7 +154,7 @@ export class AwsObserver implements Observer {
     if (this.#placing !== undefined && at - this.#placing.at <= sameMomentMs) await this.#placing.noted;
     if (this.#places.seenAt(volume) < at - withinMs) {
       const [all, began] = [[...this.#volumes.values()], now()];
-      this.#finding ??= lookAtVolumes(ec2Reads, all)
+      this.#finding ??= observeVolumes(ec2Reads, all)
         .then((found) => this.#places.note(all, found, began))
         .finally(() => (this.#finding = undefined));
       await this.#finding;
@@ -162,15 +169,15 @@ export class AwsObserver implements Observer {
   }
 
   /** Queries all instances in parallel. An unreachable one is reported as `silent`, with the reason. */
-  guests(instances: readonly string[]): Promise<readonly GuestSeen[]> {
-    return Promise.all(instances.map((instance) => this.#guest(instance)));
+  guests(instances: readonly string[]): Promise<readonly ObservedGuest[]> {
+    return Promise.all(instances.map((instance) => this.#observeGuest(instance)));
   }
 
   #extraMs(): number {
     return this.#parts.extraMs?.() ?? 0;
   }
 
-  async #guest(instance: string): Promise<GuestSeen> {
+  async #observeGuest(instance: string): Promise<ObservedGuest> {
     const { doors: sshPool, service, now } = this.#parts;
     const at = now();
     try {
@@ -185,7 +192,11 @@ export class AwsObserver implements Observer {
         sshPool.drop(instance);
         throw error;
       });
-      return { instance, at, answer: { kind: 'answered', ...this.#seen(await this.#redactCrash(status)) } };
+      return {
+        instance,
+        at,
+        answer: { kind: 'answered', ...this.#toObservedGuest(await this.#redactCrash(status)) },
+      };
     } catch (error) {
       const because = errorMessage(error);
       return { instance, at, answer: { kind: 'silent', because } };
@@ -199,7 +210,7 @@ export class AwsObserver implements Observer {
     return { ...status, crash: { ...crash, log } };
   }
 
-  #seen({ volume, ...rest }: GuestStatus) {
+  #toObservedGuest({ volume, ...rest }: GuestStatus) {
     if (volume.kind === 'unmounted') return { ...rest, volume };
     const { environment, ...named } = volume;
     // A volume from another environment must not be taken for this node's, even if its cluster and node names are the same.

@@ -1,6 +1,6 @@
-import type { CloudSeen, InstanceSeen, VolumeSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedCloud, ObservedInstance, ObservedVolume } from '@moult/rolling-upgrade/internal';
 import type { EC2Client } from '@aws-sdk/client-ec2';
-import { byIds } from '../ec2/by-ids.js';
+import { describeByIds } from '../ec2/by-ids.js';
 import { ownerFilters, type ClusterSite } from '../ec2/cluster.js';
 import { describeInstances, type InstanceFacts } from '../ec2/instance.js';
 import { describeSnapshots } from '../ec2/snapshots.js';
@@ -9,7 +9,7 @@ import { describeVolumes, type VolumeFacts } from '../ec2/volume.js';
 import { parseVolumeUse } from '../ec2/volume-tags.js';
 
 /** The resources that an observation of the cloud covers. */
-export interface CloudAsked {
+export interface CloudQuery {
   /** The ids of the data volumes to describe, along with their snapshots. */
   readonly volumes: readonly string[];
   /** Ids of more data volumes, without their snapshots. */
@@ -17,45 +17,50 @@ export interface CloudAsked {
   /** The nodes whose instances are described. Default: all. */
   readonly nodes?: readonly string[] | undefined;
   /** Receives the volumes as soon as they are described, which may be long before the snapshots are. */
-  readonly onVolumes?: (volumes: readonly VolumeSeen[]) => void;
+  readonly onVolumes?: (volumes: readonly ObservedVolume[]) => void;
 }
 
 /**
  * Describes a cluster's instances, volumes and snapshots in three parallel EC2 calls (more only if a page or filter is full). Polling each
  * instance separately every second would get the account throttled.
  */
-export async function lookAtCloud(
+export async function observeCloud(
   ec2: EC2Client,
   site: ClusterSite,
-  { volumes, beside = [], nodes, onVolumes }: CloudAsked,
-): Promise<Omit<CloudSeen, 'credentialsEnd'>> {
+  { volumes, beside = [], nodes, onVolumes }: CloudQuery,
+): Promise<Omit<ObservedCloud, 'credentialsEnd'>> {
   const mine = ownerFilters(site);
   const [instances, volumesFound, snapshots] = await Promise.all([
     nodes === undefined
       ? describeInstances(ec2, { Filters: mine })
-      : byIds(`tag:${tagKeys.node}`, nodes, (Filters) =>
+      : describeByIds(`tag:${tagKeys.node}`, nodes, (Filters) =>
           describeInstances(ec2, { Filters: [...mine, ...Filters] }),
         ),
-    lookAtVolumes(ec2, [...volumes, ...beside]).then((found) => {
+    observeVolumes(ec2, [...volumes, ...beside]).then((found) => {
       onVolumes?.(found);
       return found;
     }),
-    byIds('volume-id', volumes, (Filters) => describeSnapshots(ec2, [...mine, ...Filters])),
+    describeByIds('volume-id', volumes, (Filters) => describeSnapshots(ec2, [...mine, ...Filters])),
   ]);
   return {
-    instances: instances.flatMap(instanceSeen),
+    instances: instances.flatMap(toObservedInstance),
     volumes: volumesFound,
     snapshots,
   };
 }
 
 /** Describes data volumes by their ids. */
-export async function lookAtVolumes(ec2: EC2Client, ids: readonly string[]): Promise<readonly VolumeSeen[]> {
-  return (await byIds('volume-id', ids, (Filters) => describeVolumes(ec2, { Filters }))).map(volumeSeen);
+export async function observeVolumes(
+  ec2: EC2Client,
+  ids: readonly string[],
+): Promise<readonly ObservedVolume[]> {
+  return (await describeByIds('volume-id', ids, (Filters) => describeVolumes(ec2, { Filters }))).map(
+    toObservedVolume,
+  );
 }
 
 /** Converts an instance for the engine. One without a node tag is skipped: it is not a node's, or its tags are not visible yet. */
-function instanceSeen(facts: InstanceFacts): InstanceSeen[] {
+function toObservedInstance(facts: InstanceFacts): ObservedInstance[] {
   const { id, image, state, because, zone, data, tags } = facts;
   const node = tagOf(tags, tagKeys.node);
   if (node === undefined || isClientAgent(tags)) return [];
@@ -73,7 +78,7 @@ function versionOf({ tags }: InstanceFacts): number {
 }
 
 /** Converts a volume for the engine. The initialised tag counts whatever its value, so that a doubtful volume is never formatted. */
-function volumeSeen({ id, zone, attachment, snapshot, tags }: VolumeFacts): VolumeSeen {
+function toObservedVolume({ id, zone, attachment, snapshot, tags }: VolumeFacts): ObservedVolume {
   const history = tagOf(tags, tagKeys.initialised) === undefined ? 'blank' : 'initialised';
   const use = parseVolumeUse(id, tagOf(tags, tagKeys.lastUse));
   const isFounding = tagOf(tags, tagKeys.founding)?.split(' ').includes(id) === true;

@@ -1,6 +1,6 @@
 import { EC2Client } from '@aws-sdk/client-ec2';
 import { expect, test } from 'vitest';
-import { CredentialsWatch, credentialsExpiry } from './credentials-expiry.js';
+import { CredentialsWatch, readCredentialsExpiry } from './credentials-expiry.js';
 
 const minute = 60_000;
 
@@ -82,7 +82,7 @@ test('credentials that cannot be refreshed are not fetched for every observation
     return Promise.resolve({ accessKeyId: 'test', secretAccessKey: 'test', expiration: new Date(end) });
   };
   const seen = new CredentialsWatch(new EC2Client({ region: 'us-east-1', credentials }), () => now);
-  for (let look = 0; look < 30; look += 1) {
+  for (let observation = 0; observation < 30; observation += 1) {
     expect(await seen.end()).toBe(end);
     now += 1_000;
   }
@@ -103,7 +103,7 @@ test.each([
     return Promise.resolve({ accessKeyId: 'test', secretAccessKey: 'test', ...expiration });
   };
   const ec2 = new EC2Client({ region: 'us-east-1', credentials });
-  const seen = await credentialsExpiry(ec2, { now, neededMs: 60 * minute });
+  const seen = await readCredentialsExpiry(ec2, { now, neededMs: 60 * minute });
   expect(seen).toBe(end === 'never' ? end : now + end * minute);
 });
 
@@ -119,7 +119,7 @@ test.each([
   const seenAt = (now: number) =>
     Promise.all([
       new CredentialsWatch(ec2, () => now).end(),
-      credentialsExpiry(ec2, { now, neededMs: 60 * minute }),
+      readCredentialsExpiry(ec2, { now, neededMs: 60 * minute }),
     ]);
   expect(await seenAt(start)).toEqual(['never', 'never']);
   expect(await seenAt(end - 6 * minute)).toEqual(['never', 'never']);

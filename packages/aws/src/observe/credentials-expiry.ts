@@ -30,7 +30,7 @@ type Credentials = Awaited<ReturnType<Provider>> & { readonly $source?: object }
  * When the credentials finally expire (ms since the epoch). `never` if they do not expire, last for `neededMs`, or can be renewed. Rejects
  * if there are no credentials.
  */
-export async function credentialsExpiry(
+export async function readCredentialsExpiry(
   { config: { credentials } }: Pick<EC2Client, 'config'>,
   { now, neededMs }: { readonly now: number; readonly neededMs: number },
 ): Promise<number | 'never'> {

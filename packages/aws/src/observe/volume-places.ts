@@ -1,4 +1,4 @@
-import type { VolumeSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedVolume } from '@moult/rolling-upgrade/internal';
 
 interface Place {
   /** When the volume was last queried, on the run's clock. */
@@ -17,7 +17,11 @@ export class VolumePlaces {
   }
 
   /** Records an observation of these volumes, unless a newer one is already recorded. */
-  note(asked: readonly string[], found: readonly Pick<VolumeSeen, 'id' | 'attachment'>[], at: number): void {
+  note(
+    asked: readonly string[],
+    found: readonly Pick<ObservedVolume, 'id' | 'attachment'>[],
+    at: number,
+  ): void {
     const seen = new Map(found.map(({ id, attachment }) => [id, attachment]));
     for (const id of asked) {
       const before = this.#places.get(id);

@@ -1,7 +1,7 @@
 import type { Conditions, Denial, PolicyDocument, Statement } from './policy-document.js';
 
 /** A request to evaluate against a policy. A call that touches several resources is allowed only if each of them is. */
-export interface Asked {
+export interface PolicyRequest {
   readonly action: string;
   /** An ARN, or `*` for an action without resource-level permissions. */
   readonly resource: string;
@@ -18,12 +18,12 @@ export interface EvaluatedPolicy extends Pick<PolicyDocument, 'Version'> {
  * Whether a policy allows a request, assuming that no other policy applies. It supports only the features that Moult's policies use. Pure.
  * https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_evaluation-logic.html
  */
-export function allows({ Statement }: EvaluatedPolicy, asked: Asked): boolean {
+export function allows({ Statement }: EvaluatedPolicy, asked: PolicyRequest): boolean {
   const effects = Statement.filter((one) => covers(one, asked)).map(({ Effect }) => Effect);
   return effects.includes('Allow') && !effects.includes('Deny');
 }
 
-function covers(statement: Denial | Statement, { action, resource, context = {} }: Asked): boolean {
+function covers(statement: Denial | Statement, { action, resource, context = {} }: PolicyRequest): boolean {
   const matches = (pattern: string): boolean => isLike(pattern, resource);
   if (!statement.Action.some((one) => (one.includes('*') ? isLike(one, action) : one === action)))
     return false;

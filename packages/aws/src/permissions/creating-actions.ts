@@ -2,7 +2,7 @@
 export interface CreatingActions {
   readonly Sid: string;
   readonly actions: readonly string[];
-  readonly things: readonly string[];
+  readonly resourceTypes: readonly string[];
 }
 
 /**
@@ -20,7 +20,7 @@ export const creatingActions: readonly CreatingActions[] = [
       'ec2:CreateVpc',
       'ec2:RunInstances',
     ],
-    things: ['instance', 'network-interface', 'security-group-rule', 'volume', 'vpc'],
+    resourceTypes: ['instance', 'network-interface', 'security-group-rule', 'volume', 'vpc'],
   },
   {
     Sid: 'Inside',
@@ -32,6 +32,13 @@ export const creatingActions: readonly CreatingActions[] = [
       'ec2:CreateSnapshot',
       'ec2:CreateSubnet',
     ],
-    things: ['internet-gateway', 'launch-template', 'route-table', 'security-group', 'snapshot', 'subnet'],
+    resourceTypes: [
+      'internet-gateway',
+      'launch-template',
+      'route-table',
+      'security-group',
+      'snapshot',
+      'subnet',
+    ],
   },
 ];

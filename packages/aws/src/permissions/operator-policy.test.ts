@@ -111,15 +111,15 @@ describe('existing resources', () => {
 });
 
 describe('new resources', () => {
-  const made = creatingActions.flatMap(({ actions, things }) =>
-    actions.map((action) => ({ action, things })),
+  const made = creatingActions.flatMap(({ actions, resourceTypes: resources }) =>
+    actions.map((action) => ({ action, types: resources })),
   );
 
   test('they are created only with the cluster’s tags', () => {
-    for (const { action, things } of made) {
+    for (const { action, types } of made) {
       const name = action.slice('ec2:'.length);
-      expect(things.some((type) => may(name, type, ownNew))).toBe(true);
-      for (const type of things) {
+      expect(types.some((type) => may(name, type, ownNew))).toBe(true);
+      for (const type of types) {
         expect(may(name, type), `${name} ${type}`).toBe(false);
         expect(may(name, type, tagged('Request', 'staging', 'consul')), `${name} ${type}`).toBe(false);
       }
@@ -153,8 +153,8 @@ describe('new resources', () => {
 describe('in an existing VPC', () => {
   const network = { vpc: 'vpc-1', subnets: ['subnet-1', 'subnet-2', 'subnet-3'] };
   const guest = operatorPolicy({ ...scope, network, hostedZone: 'Z1' });
-  const can = (action: string, thing: string, context: Context = {}): boolean =>
-    allows(guest, { action, resource: `arn:aws:ec2:eu-central-1:123456789012:${thing}`, context });
+  const can = (action: string, resource: string, context: Context = {}): boolean =>
+    allows(guest, { action, resource: `arn:aws:ec2:eu-central-1:123456789012:${resource}`, context });
 
   // Safety rule: the operator of one cluster must not be able to change shared infrastructure.
   test('instances may be launched into its subnets, and nothing in the VPC may be changed or deleted', () => {
@@ -172,8 +172,8 @@ describe('in an existing VPC', () => {
     ['ec2:CreateNetworkInterface', 'subnet/subnet-1', true],
     ['ec2:CreateSecurityGroup', 'vpc/vpc-1', true],
     ['ec2:RunInstances', 'subnet/subnet-9', false],
-  ])('%s on %s, which another account shares: %j', (action, thing, isAllowed) => {
-    expect(allows(guest, { action, resource: `arn:aws:ec2:eu-central-1:999999999999:${thing}` })).toBe(
+  ])('%s on %s, which another account shares: %j', (action, resource, isAllowed) => {
+    expect(allows(guest, { action, resource: `arn:aws:ec2:eu-central-1:999999999999:${resource}` })).toBe(
       isAllowed,
     );
   });

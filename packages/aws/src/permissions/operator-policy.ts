@@ -95,23 +95,23 @@ function resourceStatements(scope: PolicyScope): readonly Statement[] {
   const used = actionsOn(scope, 'owned by tag', 'made inside its own', 'launch template and its parts');
   const owned = { StringEquals: ownerTags('aws:ResourceTag', scope) };
   const tagged = { StringEquals: ownerTags('aws:RequestTag', scope) };
-  const all = [thing(scope, '*'), thing(scope, 'snapshot')];
+  const all = [formatArn(scope, '*'), formatArn(scope, 'snapshot')];
   return [
     allow('Own', used, all, owned),
     // Allow CreateTags only as part of creating a resource. Calls on existing resources lack the condition key `ec2:CreateAction`.
-    allow('Tag', ['ec2:CreateTags'], [thing({ ...scope, account: '*' }, '*')], {
+    allow('Tag', ['ec2:CreateTags'], [formatArn({ ...scope, account: '*' }, '*')], {
       Null: { 'ec2:CreateAction': 'false' },
     }),
     // Allow tagging the cluster's images, because a backup uses a tag to protect its image from pruning.
-    allow('Keep', ['ec2:CreateTags'], [thing(scope, 'image')], {
+    allow('Keep', ['ec2:CreateTags'], [formatArn(scope, 'image')], {
       'ForAllValues:StringEquals': { 'aws:TagKeys': [tagKeys.keepUntil] },
     }),
-    ...creatingActionsFor(scope).map(({ Sid, actions, things }) =>
+    ...creatingActionsFor(scope).map(({ Sid, actions, resourceTypes: resources }) =>
       allow(
         Sid,
         actions,
         // A wildcard for the account is safe here, because new resources always belong to the caller's account.
-        things.map((type) => thing({ ...scope, account: '*' }, type)),
+        resources.map((type) => formatArn({ ...scope, account: '*' }, type)),
         tagged,
       ),
     ),
@@ -120,13 +120,13 @@ function resourceStatements(scope: PolicyScope): readonly Statement[] {
 
 function creatingActionsFor({ network }: PolicyScope): readonly CreatingActions[] {
   if (network === undefined) return creatingActions;
-  return creatingActions.map(({ Sid, actions, things }) => ({
+  return creatingActions.map(({ Sid, actions, resourceTypes: resources }) => ({
     Sid,
     actions: [
       ...actions.filter((action) => !ownVpcActions.has(action)),
-      ...(things.includes('network-interface') ? ['ec2:CreateNetworkInterface'] : []),
+      ...(resources.includes('network-interface') ? ['ec2:CreateNetworkInterface'] : []),
     ],
-    things: things.filter((type) => !/^(vpc|subnet|route-table|internet-gateway)$/.test(type)),
+    resourceTypes: resources.filter((type) => !/^(vpc|subnet|route-table|internet-gateway)$/.test(type)),
   }));
 }
 
@@ -143,7 +143,10 @@ function networkStatements(scope: PolicyScope): readonly Statement[] {
           allow(
             'Use',
             [...existingVpcActions, ...(isReserving(scope) ? [reservationActions.create] : [])],
-            [thing(shared, 'vpc', network.vpc), ...network.subnets.map((id) => thing(shared, 'subnet', id))],
+            [
+              formatArn(shared, 'vpc', network.vpc),
+              ...network.subnets.map((id) => formatArn(shared, 'subnet', id)),
+            ],
           ),
         ]),
     ...(hostedZone === undefined
@@ -156,10 +159,10 @@ function networkStatements(scope: PolicyScope): readonly Statement[] {
 function launchStatements(scope: PolicyScope): readonly Statement[] {
   const launch = ['ec2:RunInstances'];
   return [
-    allow('Image', launch, [thing(scope, 'image')], {
+    allow('Image', launch, [formatArn(scope, 'image')], {
       StringEquals: { [`aws:ResourceTag/${tagKeys.image}`]: scope.image },
     }),
-    allow('Key', launch, [thing(scope, 'key-pair', scope.keyPair)]),
+    allow('Key', launch, [formatArn(scope, 'key-pair', scope.keyPair)]),
     allow('Pass', actionsOn(scope, 'roles that EC2 is given'), [role(scope, 'role', own(scope))], {
       StringEquals: {
         'iam:PassedToService': `ec2.amazonaws.com${scope.partition === 'aws-cn' ? '.cn' : ''}`,
@@ -244,7 +247,7 @@ function own({ environment, cluster }: PolicyScope): string {
 }
 
 /** The ARN of an EC2 resource. Those of images and snapshots have no account. */
-function thing({ partition = 'aws', region, account }: PolicyScope, type: string, id = '*'): string {
+function formatArn({ partition = 'aws', region, account }: PolicyScope, type: string, id = '*'): string {
   const owner = type === 'image' || type === 'snapshot' ? '' : account;
   return `arn:${partition}:ec2:${region}:${owner}:${type}/${id}`;
 }

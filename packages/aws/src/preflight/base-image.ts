@@ -14,7 +14,11 @@ export interface BaseImageFound {
  * The base image that a build would use: the newest that matches a name pattern. A deprecated one is chosen only if there is no other, as
  * for older Debian versions. Null if the account sees none. https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/ami-deprecate.html
  */
-export async function newestBase(ec2: EC2Client, name: string, now: Date): Promise<BaseImageFound | null> {
+export async function findNewestBase(
+  ec2: EC2Client,
+  name: string,
+  now: Date,
+): Promise<BaseImageFound | null> {
   const Filters = [
     { Name: 'name', Values: [name] },
     { Name: 'state', Values: ['available'] },

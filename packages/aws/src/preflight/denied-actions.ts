@@ -9,13 +9,13 @@ const parallelCalls = 4;
  * list an action that is allowed on fewer resources. Rejects with IAM's error if the simulation is denied.
  * https://docs.aws.amazon.com/IAM/latest/APIReference/API_SimulatePrincipalPolicy.html
  */
-export async function deniedActions(
+export async function listDeniedActions(
   iam: IAMClient,
   { arn, policy }: { readonly arn: string; readonly policy: PolicyDocument },
 ): Promise<readonly string[]> {
   // The root user of an account may do everything, and IAM simulates only users, groups and roles.
   if (arn.endsWith(':root')) return [];
-  const PolicySourceArn = await principalOf(iam, arn);
+  const PolicySourceArn = await resolvePrincipal(iam, arn);
   const denied = new Set<string>();
   // One action per call: IAM answers InvalidInput to actions that need different authorization information.
   const questions = policy.Statement.flatMap((statement) =>
@@ -51,7 +51,7 @@ function questionOf({ Resource, Condition = {} }: Statement): {
 }
 
 /** The ARN of the role behind a session. STS omits the role's path, so it is read from IAM. */
-async function principalOf(iam: IAMClient, arn: string): Promise<string> {
+async function resolvePrincipal(iam: IAMClient, arn: string): Promise<string> {
   const [, role] = /:assumed-role\/([^/]+)\//.exec(arn) ?? [];
   if (role === undefined) return arn;
   const { Role } = await iam.send(new GetRoleCommand({ RoleName: role }));

@@ -3,7 +3,7 @@ import {
   GetEbsDefaultKmsKeyIdCommand,
   GetEbsEncryptionByDefaultCommand,
 } from '@aws-sdk/client-ec2';
-import { ifReadable } from '../ec2/instance-settings.js';
+import { readIfAllowed } from '../ec2/instance-settings.js';
 
 /** A customer-managed KMS key that is the account's default for EBS encryption. */
 export interface DiskKey {
@@ -17,12 +17,12 @@ export interface DiskKey {
  * it is by the operator policy, which has no room for it.
  * https://docs.aws.amazon.com/cli/latest/reference/ec2/get-ebs-default-kms-key-id.html
  */
-export async function diskKey(ec2: EC2Client): Promise<DiskKey | null | undefined> {
+export async function readDiskKey(ec2: EC2Client): Promise<DiskKey | null | undefined> {
   const [key, byDefault] = await Promise.all([
-    ifReadable(ec2.send(new GetEbsDefaultKmsKeyIdCommand({}))),
+    readIfAllowed(ec2.send(new GetEbsDefaultKmsKeyIdCommand({}))),
     // The KMS key is reported even if this read is denied, because the "encryption by default" setting only determines whether the key also
     // applies to images.
-    ifReadable(ec2.send(new GetEbsEncryptionByDefaultCommand({}))),
+    readIfAllowed(ec2.send(new GetEbsEncryptionByDefaultCommand({}))),
   ]);
   if (key === undefined) return undefined;
   const { KmsKeyId: arn = 'alias/aws/ebs' } = key;

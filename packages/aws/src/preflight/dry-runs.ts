@@ -47,25 +47,28 @@ export interface DeniedCall {
  * policies. Creates nothing. Rejects with EC2's error if the result is inconclusive.
  * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/CommonParameters.html
  */
-export async function deniedCalls(ec2: EC2Client, made: PlannedResources): Promise<readonly DeniedCall[]> {
+export async function listDeniedCalls(
+  ec2: EC2Client,
+  made: PlannedResources,
+): Promise<readonly DeniedCall[]> {
   const tagged = (...types: ResourceType[]): TagSpecification[] =>
     types.map((ResourceType) => ({ ResourceType, Tags: toTags(ownerTags({ ...made, nodes: [] })) }));
   const { stack, machine } = made;
   const answers = await Promise.all([
-    stack === null || stack.vpcs === 0 ? null : vpcDenied(ec2, tagged('vpc')),
-    stack === null ? null : volumeDenied(ec2, stack.zone, tagged('volume')),
+    stack === null || stack.vpcs === 0 ? null : dryRunCreateVpc(ec2, tagged('vpc')),
+    stack === null ? null : dryRunCreateVolume(ec2, stack.zone, tagged('volume')),
     machine === null ? null : launchDenied(ec2, machine, tagged('instance', 'volume', 'network-interface')),
   ]);
   return answers.flatMap((answer) => answer ?? []);
 }
 
-function vpcDenied(ec2: EC2Client, TagSpecifications: TagSpecification[]): Promise<DeniedCall | null> {
+function dryRunCreateVpc(ec2: EC2Client, TagSpecifications: TagSpecification[]): Promise<DeniedCall | null> {
   const command = new CreateVpcCommand({ DryRun: true, CidrBlock: '10.0.0.0/16', TagSpecifications });
   return dryRun('ec2:CreateVpc', () => ec2.send(command));
 }
 
 /** Dry-runs the creation of a data volume like the stack's. */
-function volumeDenied(
+function dryRunCreateVolume(
   ec2: EC2Client,
   AvailabilityZone: string,
   TagSpecifications: TagSpecification[],

@@ -6,11 +6,11 @@ import { allows } from '../permissions/allows.js';
 import { diskKeyPolicy } from '../permissions/image-policy.js';
 import { operatorPolicy } from '../permissions/operator-policy.js';
 import type { PolicyDocument } from '../permissions/policy-document.js';
-import { newestBase } from './base-image.js';
-import { deniedActions } from './denied-actions.js';
-import { diskKey } from './disk-key.js';
-import { deniedCalls } from './dry-runs.js';
-import { processorQuota, vpcQuota } from './quotas.js';
+import { findNewestBase } from './base-image.js';
+import { listDeniedActions } from './denied-actions.js';
+import { readDiskKey } from './disk-key.js';
+import { listDeniedCalls } from './dry-runs.js';
+import { readProcessorQuota, readVpcQuota } from './quotas.js';
 
 const policy = operatorPolicy({
   account: '123456789012',
@@ -65,14 +65,14 @@ function simulating(current: PolicyDocument, asked: unknown[] = []): IAMClient {
 const user = 'arn:aws:iam::123456789012:user/ada';
 
 test('the operator policy is simulated one action per call, and its holder is denied nothing', async () => {
-  expect(await deniedActions(simulating(policy), { arn: user, policy })).toEqual([]);
+  expect(await listDeniedActions(simulating(policy), { arn: user, policy })).toEqual([]);
 });
 
 test('missing permissions are listed once each, sorted', async () => {
   const Statement = policy.Statement.filter(
     ({ Action }) => !Action.includes('iam:PassRole') && !Action.includes('ssm:PutParameter'),
   );
-  const denied = await deniedActions(simulating({ ...policy, Statement }), { arn: user, policy });
+  const denied = await listDeniedActions(simulating({ ...policy, Statement }), { arn: user, policy });
   expect(denied).toContain('iam:PassRole');
   expect(denied).toContain('ssm:PutParameter');
   expect(denied).toEqual([...new Set(denied)].sort());
@@ -82,10 +82,12 @@ test('missing permissions are listed once each, sorted', async () => {
 test('a session is simulated as its role, whose path comes from IAM; the root user is not simulated', async () => {
   const asked: unknown[] = [];
   const session = 'arn:aws:sts::123456789012:assumed-role/ops/ada';
-  await deniedActions(simulating(policy, asked), { arn: session, policy });
+  await listDeniedActions(simulating(policy, asked), { arn: session, policy });
   expect(new Set(asked)).toEqual(new Set(['arn:aws:iam::123456789012:role/teams/ops']));
   const root = 'arn:aws:iam::123456789012:root';
-  expect(await deniedActions(simulating({ ...policy, Statement: [] }), { arn: root, policy })).toEqual([]);
+  expect(await listDeniedActions(simulating({ ...policy, Statement: [] }), { arn: root, policy })).toEqual(
+    [],
+  );
 });
 
 test('quotas are compared with what runs: standard on-demand instances, and the account’s own VPCs', async () => {
@@ -112,9 +114,9 @@ test('quotas are compared with what runs: standard on-demand instances, and the 
       ],
     }),
   });
-  expect(await processorQuota(quotas, ec2)).toEqual({ name: 'a limit', limit: 32, used: 4 });
-  expect(await vpcQuota(quotas, ec2)).toEqual({ name: 'a limit', limit: 32, used: 2 });
-  expect(await vpcQuota(quotas, ec2, '123456789012')).toMatchObject({ used: 1 });
+  expect(await readProcessorQuota(quotas, ec2)).toEqual({ name: 'a limit', limit: 32, used: 4 });
+  expect(await readVpcQuota(quotas, ec2)).toEqual({ name: 'a limit', limit: 32, used: 2 });
+  expect(await readVpcQuota(quotas, ec2, '123456789012')).toMatchObject({ used: 1 });
 });
 
 test('the base image is found as in a build: from Debian or Amazon, and deprecated only if there is no other', async () => {
@@ -135,16 +137,16 @@ test('the base image is found as in a build: from Debian or Amazon, and deprecat
         return { Images: IncludeDeprecated === true ? [...Images] : [] };
       },
     });
-  expect(await newestBase(seen(old), 'debian-11-*', now)).toEqual({
+  expect(await findNewestBase(seen(old), 'debian-11-*', now)).toEqual({
     name: 'debian-11-b',
     deprecated: '2025-06-01',
   });
   const newer = image('debian-11-c', '2022-01-01', '2027-01-01');
-  expect(await newestBase(seen([...old, newer]), 'debian-11-*', now)).toEqual({
+  expect(await findNewestBase(seen([...old, newer]), 'debian-11-*', now)).toEqual({
     name: 'debian-11-c',
     deprecated: null,
   });
-  expect(await newestBase(seen([]), 'debian-11-*', now)).toBeNull();
+  expect(await findNewestBase(seen([]), 'debian-11-*', now)).toBeNull();
 });
 
 test('the default EBS key is either customer-managed or AWS-managed', async () => {
@@ -154,11 +156,11 @@ test('the default EBS key is either customer-managed or AWS-managed', async () =
       GetEbsEncryptionByDefaultCommand: () => ({ EbsEncryptionByDefault }),
     });
   const arn = 'arn:aws:kms:eu-central-1:123456789012:key/1';
-  expect(await diskKey(account('alias/aws/ebs', true))).toBeNull();
-  expect(await diskKey(account(arn, true))).toEqual({ arn, encrypts: 'all' });
-  expect(await diskKey(account(arn, false))).toEqual({ arn, encrypts: 'asked' });
+  expect(await readDiskKey(account('alias/aws/ebs', true))).toBeNull();
+  expect(await readDiskKey(account(arn, true))).toEqual({ arn, encrypts: 'all' });
+  expect(await readDiskKey(account(arn, false))).toEqual({ arn, encrypts: 'asked' });
   // The operator policy has no KMS permissions.
-  const lacking = await deniedActions(simulating(policy), { arn: user, policy: diskKeyPolicy(arn) });
+  const lacking = await listDeniedActions(simulating(policy), { arn: user, policy: diskKeyPolicy(arn) });
   expect(lacking).toContain('kms:CreateGrant');
 });
 
@@ -183,7 +185,7 @@ async function denied(
     CreateVolumeCommand: answer('CreateVolume'),
     RunInstancesCommand: answer('RunInstances'),
   });
-  return deniedCalls(ec2, {
+  return listDeniedCalls(ec2, {
     environment: 'prod',
     cluster: 'consul',
     stack: from === null ? { vpcs: 1, zone: 'eu-central-1a' } : null,

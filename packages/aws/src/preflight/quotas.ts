@@ -14,8 +14,8 @@ export interface Quota {
  * The vCPU quota for running on-demand instances of the standard families (A, C, D, H, I, M, R, T, Z).
  * https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/ec2-on-demand-instances.html#ec2-on-demand-instances-limits
  */
-export async function processorQuota(quotas: ServiceQuotasClient, ec2: EC2Client): Promise<Quota> {
-  const { name, limit } = await limitOf(quotas, { ServiceCode: 'ec2', QuotaCode: 'L-1216C47A' });
+export async function readProcessorQuota(quotas: ServiceQuotasClient, ec2: EC2Client): Promise<Quota> {
+  const { name, limit } = await readLimit(quotas, { ServiceCode: 'ec2', QuotaCode: 'L-1216C47A' });
   let used = 0;
   const Filters = [{ Name: 'instance-state-name', Values: ['pending', 'running'] }];
   for await (const { Reservations = [] } of paginateDescribeInstances({ client: ec2 }, { Filters }))
@@ -24,7 +24,7 @@ export async function processorQuota(quotas: ServiceQuotasClient, ec2: EC2Client
   return { name, limit, used };
 }
 
-/** Whether a type counts against {@link processorQuota}. `dl`, `hpc`, `inf`, `mac` and `trn` have quotas of their own. */
+/** Whether a type counts against {@link readProcessorQuota}. `dl`, `hpc`, `inf`, `mac` and `trn` have quotas of their own. */
 export function isStandardType(instanceType: string): boolean {
   return /^([acdhimrtz]|im|is)\d/.test(instanceType);
 }
@@ -39,19 +39,19 @@ function processorsOf({ CpuOptions, InstanceType, InstanceLifecycle }: Instance)
  * VPCs of the region. With `account`, VPCs that other accounts share with it are not counted.
  * https://docs.aws.amazon.com/vpc/latest/userguide/amazon-vpc-limits.html
  */
-export async function vpcQuota(
+export async function readVpcQuota(
   quotas: ServiceQuotasClient,
   ec2: EC2Client,
   account?: string,
 ): Promise<Quota> {
-  const { name, limit } = await limitOf(quotas, { ServiceCode: 'vpc', QuotaCode: 'L-F678F1CE' });
+  const { name, limit } = await readLimit(quotas, { ServiceCode: 'vpc', QuotaCode: 'L-F678F1CE' });
   const own = (await listVpcs(ec2)).filter(
     ({ owner = account }) => account === undefined || owner === account,
   );
   return { name, limit, used: own.length };
 }
 
-async function limitOf(
+async function readLimit(
   quotas: ServiceQuotasClient,
   code: { readonly ServiceCode: string; readonly QuotaCode: string },
 ): Promise<Omit<Quota, 'used'>> {

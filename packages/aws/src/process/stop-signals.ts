@@ -18,12 +18,15 @@ export function onStopSignals(heard: () => void): Disposable {
 const duplicateSignalMs = 500;
 
 /** Wraps a callback so that duplicate signals for one stop request call it only once. `now` is any millisecond clock. */
-export function oncePerWish(wished: () => void, now: () => number = () => performance.now()): () => void {
+export function deduplicateStopSignals(
+  onStopRequest: () => void,
+  now: () => number = () => performance.now(),
+): () => void {
   let lastSignalAt = -Infinity;
   return () => {
     const at = now();
     if (at - lastSignalAt < duplicateSignalMs) return;
     lastSignalAt = at;
-    wished();
+    onStopRequest();
   };
 }

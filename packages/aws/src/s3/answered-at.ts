@@ -1,4 +1,4 @@
-import { aroundSend } from '../calls/around-send.js';
+import { wrapSend } from '../calls/around-send.js';
 
 /**
  * Captures the `Date` header of a command's response, because S3's clock is the only one that all operators share. `readAt` returns it in
@@ -6,7 +6,7 @@ import { aroundSend } from '../calls/around-send.js';
  */
 export function answeredAt(command: object): { readonly readAt: () => number } {
   let date = NaN;
-  aroundSend(command, 'moult-answered-at', (next) => async (args) => {
+  wrapSend(command, 'moult-answered-at', (next) => async (args) => {
     const result = await next(args);
     const { headers = {} } = (result.response ?? {}) as { headers?: Record<string, string | undefined> };
     date = Date.parse(headers['date'] ?? '');

@@ -46,7 +46,7 @@ export class S3Journal implements Journal {
     for (let first = 0; first < names.length; first += readsAtOnce) {
       const some = names.slice(first, first + readsAtOnce);
       entries.push(
-        ...(await Promise.all(some.map((name, index) => this.#entry(name, from + first + index)))),
+        ...(await Promise.all(some.map((name, index) => this.#readEntry(name, from + first + index)))),
       );
     }
     if (from <= this.#known) this.#known = Math.max(this.#known, from + names.length);
@@ -64,7 +64,7 @@ export class S3Journal implements Journal {
     return 'appended';
   }
 
-  async #entry(name: string, seq: number): Promise<Entry> {
+  async #readEntry(name: string, seq: number): Promise<Entry> {
     const where = this.#objects.name(name);
     const stored = await this.#objects.read(name);
     if (stored === null) throw new Error(`The journal is damaged: ${where} was removed while it was read.`);

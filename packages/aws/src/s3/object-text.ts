@@ -8,7 +8,7 @@ const longestObject = 64;
  * The text of a GetObject response; undefined if it has no body. Rejects with an Error that names the object, without reading it, if it
  * exceeds the size limit.
  */
-export async function objectText(
+export async function readObjectText(
   { Body, ContentLength = 0 }: Pick<GetObjectCommandOutput, 'Body' | 'ContentLength'>,
   name: string,
 ): Promise<string | undefined> {

@@ -7,7 +7,7 @@ import {
 } from '@aws-sdk/client-s3';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { answeredAt } from './answered-at.js';
-import { objectText } from './object-text.js';
+import { readObjectText } from './object-text.js';
 
 /** A bucket and a key prefix that ends in a slash. */
 export interface ObjectLocation {
@@ -57,7 +57,7 @@ export class Objects {
     try {
       const answer = await this.#s3.send(command);
       const { ETag, LastModified } = answer;
-      const body = await objectText(answer, this.name(name));
+      const body = await readObjectText(answer, this.name(name));
       if (body === undefined || ETag === undefined || LastModified === undefined) {
         throw new Error(`S3 answered without body, ETag or Last-Modified for ${this.name(name)}.`);
       }

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
-import { acceptedPlans } from '../backup/accepted-plans.js';
+import { readAcceptedPlans } from '../backup/accepted-plans.js';
 import { BackupStore } from '../backup/backup-store.js';
 import { S3RestoreJournal } from '../backup/restore-journal.js';
 import { MemoryS3 } from '../testing/memory-s3.js';
@@ -84,7 +84,7 @@ describe.each<[string, (bucket: ReturnType<typeof createBucket>) => Promise<unkn
   ['journal/settings.json', ({ s3 }) => new S3SettingsJournal(s3, place).read()],
   ['journal/finalization.json', ({ s3 }) => new S3FinalizationJournal(s3, place).read()],
   ['0000000000.json', ({ s3 }) => new S3Journal(s3, place).read(0)],
-  ['journal/run/0000000000.json', ({ s3 }) => acceptedPlans(s3, place)],
+  ['journal/run/0000000000.json', ({ s3 }) => readAcceptedPlans(s3, place)],
   ['lease.json', ({ lease }) => lease.acquire('ada', 1000)],
   ['i-1.json', ({ s3 }) => new S3Pins(s3, place).keysOf('i-1')],
   ['backups/20260101-000000/manifest.json', ({ s3 }) => new BackupStore(s3, place, {} as never).list()],

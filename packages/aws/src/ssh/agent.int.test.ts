@@ -9,7 +9,7 @@ import { expect, test } from 'vitest';
 import { startServer, type Command, type TestServer } from '../testing/ssh-server.js';
 import { connect } from './connect.js';
 import { newLoginKey } from './key-pair.js';
-import { publicKeysOf } from './public-keys.js';
+import { listPublicKeys } from './public-keys.js';
 
 const answer: Command = (command, channel) => {
   channel.write(`ran ${command}\n`);
@@ -22,7 +22,8 @@ async function sshAgent(): Promise<AsyncDisposable & { readonly socket: string; 
   const folder = await mkdtemp(join(tmpdir(), 'moult-agent-'));
   const socket = join(folder, 'socket');
   const agent = spawn('ssh-agent', ['-D', '-a', socket], { stdio: 'ignore' });
-  for (let looks = 0; !existsSync(socket) && looks < 100; looks += 1) await sleep(50);
+  for (let observationCount = 0; !existsSync(socket) && observationCount < 100; observationCount += 1)
+    await sleep(50);
   return {
     socket,
     add: (key) => {
@@ -49,7 +50,7 @@ test('a key that only the agent holds logs in, and the agent lists its keys', as
   // Add another key first, as in a real agent: the next key is offered after the server refuses this one.
   agent.add(newLoginKey('another').privateKey);
   agent.add(keyOf(server));
-  expect(await publicKeysOf(auth)).toHaveLength(2);
+  expect(await listPublicKeys(auth)).toHaveLength(2);
   await using session = await connect({ ...server.target, auth });
   expect((await session.exec('uptime', { deadlineMs: 5_000 })).stdout).toBe('ran uptime\n');
 });
@@ -73,7 +74,7 @@ test('the wanted key is offered first, so that six other keys in the agent do no
   await using agent = await sshAgent();
   for (let count = 0; count < 6; count += 1) agent.add(newLoginKey('another').privateKey);
   agent.add(keyOf(server));
-  const [first = ''] = await publicKeysOf(server.target.auth);
+  const [first = ''] = await listPublicKeys(server.target.auth);
   const auth = { kind: 'agent', socket: agent.socket } as const;
   const blind = connect({ ...server.target, auth });
   await expect(blind).rejects.toMatchObject({ failure: 'authentication' });

@@ -41,7 +41,7 @@ export async function connect(
   options.signal?.throwIfAborted();
   // Reject an unusable private key before connecting.
   if (target.auth.kind === 'key') publicHalf(target.auth.privateKey);
-  const carrier = await carrierOf(target);
+  const carrier = await openCarrier(target);
   const { roundTrip = new RoundTripMeter() } = options;
   const measure = roundTrip.start(loginRoundTrips);
   const client = await (carrier === null || target.directly === 'never'
@@ -96,7 +96,7 @@ async function disableServerDelay(link: Link): Promise<unknown> {
   return execOn(link, ':', { deadlineMs: promptMs }).catch(() => undefined);
 }
 
-async function carrierOf(target: SshTarget): Promise<Duplex | null> {
+async function openCarrier(target: SshTarget): Promise<Duplex | null> {
   const { host, port = usualPort, user, through } = target;
   try {
     return (await through?.({ host, port, user })) ?? null;
@@ -135,12 +135,12 @@ async function logIn(
   signal?: AbortSignal,
 ): Promise<Client> {
   const client = new ssh2.Client();
-  const failed = await loggedIn(client, by, signal);
+  const failed = await waitForLogin(client, by, signal);
   if (failed !== undefined) throw failed;
   return client;
 }
 
-async function loggedIn(
+async function waitForLogin(
   client: Client,
   { target, sock }: { readonly target: SshTarget; readonly sock: Duplex | null },
   signal?: AbortSignal,

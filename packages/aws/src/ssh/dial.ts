@@ -9,7 +9,7 @@ import { SshFailed } from './ssh-failed.js';
  */
 export async function dial(
   target: SshTarget,
-  patience: {
+  polling: {
     readonly deadlineMs: number;
     readonly everyMs?: number;
     readonly signal?: AbortSignal | undefined;
@@ -30,10 +30,10 @@ export async function dial(
     },
     {
       what: `a login on ${target.name}`,
-      everyMs: patience.everyMs ?? 500,
-      deadlineMs: patience.deadlineMs,
-      signal: patience.signal,
-      tell: patience.tell,
+      everyMs: polling.everyMs ?? 500,
+      deadlineMs: polling.deadlineMs,
+      signal: polling.signal,
+      tell: polling.tell,
       isFatal: (error) => error instanceof SshFailed,
     },
   );

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { startProxy } from '../testing/proxy.js';
-import { egressAddress, refuseJump } from './egress-address.js';
+import { findEgressAddress, refuseJump } from './egress-address.js';
 
 // Stub `fetch`, so that even a failing test cannot reach the network.
 beforeEach(() => answering(() => Promise.reject(new Error('nobody is to be asked'))));
@@ -19,15 +19,15 @@ test('the address is looked up without the proxy, because SSH does not use it', 
   await using proxy = await startProxy((_request, response) => void response.end('198.51.100.1'));
   const { url } = proxy;
   answering(() => Promise.resolve(new Response('203.0.113.7\n')));
-  expect(await egressAddress({ HTTPS_PROXY: url, https_proxy: url, ALL_PROXY: url })).toBe('203.0.113.7');
+  expect(await findEgressAddress({ HTTPS_PROXY: url, https_proxy: url, ALL_PROXY: url })).toBe('203.0.113.7');
   expect(proxy.seen).toEqual([]);
 });
 
 test('without an address the reason is given', async () => {
   answering(() => Promise.reject(new TypeError('fetch failed')));
-  await expect(egressAddress({})).rejects.toThrow(/does not answer without a proxy, .*fetch failed/);
+  await expect(findEgressAddress({})).rejects.toThrow(/does not answer without a proxy, .*fetch failed/);
   answering(() => Promise.resolve(new Response('<html>')));
-  await expect(egressAddress({})).rejects.toThrow('no IP address');
+  await expect(findEgressAddress({})).rejects.toThrow('no IP address');
 });
 
 test('only a user whose SSH goes through a bastion is asked for its address', async () => {

@@ -2,7 +2,7 @@ import { isIPv4 } from 'node:net';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { fetchDirectly } from '../network/fetch-outside.js';
 import type { Environment } from '../network/variables.js';
-import { userJump } from './user-ssh-route.js';
+import { findUserJumpHost } from './user-ssh-route.js';
 
 /** AWS's service that returns the caller's public IP address (AWS, "Authorize inbound traffic"). */
 const checkIpUrl = 'https://checkip.amazonaws.com';
@@ -17,7 +17,7 @@ const placeholderAddress = '203.0.113.1';
  * The public IPv4 address from which this computer's direct SSH connections reach AWS. The lookup bypasses any HTTPS proxy, whose address
  * it would otherwise return. Rejects with an Error that explains why the user must supply the address.
  */
-export async function egressAddress(environment: Environment): Promise<string> {
+export async function findEgressAddress(environment: Environment): Promise<string> {
   const signal = AbortSignal.timeout(answerMs);
   const answer = await fetchDirectly(checkIpUrl, { signal }, environment)
     .then((response) => response.text())
@@ -40,7 +40,7 @@ export async function refuseJump(
   ssh: Environment,
   { user, host = placeholderAddress }: { readonly user: string; readonly host?: string },
 ): Promise<void> {
-  const jump = await userJump(ssh, { host, port: 22, user });
+  const jump = await findUserJumpHost(ssh, { host, port: 22, user });
   if (jump === null) return;
   throw new Error(`your SSH configuration uses ${jump}, whose address Moult does not know`);
 }

@@ -10,8 +10,8 @@ const agentMs = 5_000;
  * The public keys of a private key or agent, each as `type base64`. Rejects with {@link SshFailed} if the key is invalid or the agent does
  * not respond.
  */
-export async function publicKeysOf(auth: SshAuth): Promise<readonly string[]> {
-  return auth.kind === 'agent' ? agentKeys(auth.socket) : [publicHalf(auth.privateKey)];
+export async function listPublicKeys(auth: SshAuth): Promise<readonly string[]> {
+  return auth.kind === 'agent' ? listAgentKeys(auth.socket) : [publicHalf(auth.privateKey)];
 }
 
 /** The public key of a private key, as `type base64`. Throws {@link SshFailed} if the text is not a usable private key. */
@@ -26,7 +26,7 @@ function unusable(because: string): SshFailed {
   return new SshFailed('authentication', because, { repeating: 'is-useless' });
 }
 
-async function agentKeys(socket: string): Promise<readonly string[]> {
+async function listAgentKeys(socket: string): Promise<readonly string[]> {
   return new Promise((resolve, reject) => {
     const give = (because: string): void => reject(new SshFailed('authentication', because));
     const timer = setTimeout(() => give(`the SSH agent at ${socket} does not answer`), agentMs);

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { startServer } from '../testing/ssh-server.js';
-import { shownHostKey } from './shown-host-key.js';
+import { readPresentedHostKey } from './shown-host-key.js';
 
 test('a host key is read without attempting a login', async () => {
   await using server = await startServer(() => undefined);
   const { name, host, port = 22, user } = server.target;
-  await expect(shownHostKey({ name, host, port, user })).resolves.toEqual(server.hostKey);
+  await expect(readPresentedHostKey({ name, host, port, user })).resolves.toEqual(server.hostKey);
   expect(server.logins()).toBe(0);
 });
 
@@ -13,7 +13,7 @@ test('an unreachable host is named', async () => {
   const server = await startServer(() => undefined);
   const { name, host, port = 22, user } = server.target;
   await server[Symbol.asyncDispose]();
-  await expect(shownHostKey({ name, host, port, user })).rejects.toThrow(
+  await expect(readPresentedHostKey({ name, host, port, user })).rejects.toThrow(
     /^i-0123 \(127\.0\.0\.1:\d+\) shows no host key: .*ECONNREFUSED/,
   );
 });

@@ -10,7 +10,7 @@ import { SshFailed } from './ssh-failed.js';
 const handshakeMs = 15_000;
 
 /** Reads a host's key for the user to verify, and disconnects without sending any credentials. Rejects with {@link SshFailed}. */
-export async function shownHostKey(
+export async function readPresentedHostKey(
   target: Pick<SshTarget, 'name' | 'host' | 'port' | 'user' | 'through'>,
   signal?: AbortSignal,
 ): Promise<HostKey> {

@@ -19,7 +19,7 @@ export function userSshRoute(
   options: readonly string[] = [],
 ): NonNullable<SshTarget['through']> {
   return async (to) => {
-    const command = await commandTo(environment, to, options);
+    const command = await resolveProxyCommand(environment, to, options);
     return command === null ? null : new ProcessStream({ ...command, environment });
   };
 }
@@ -28,8 +28,8 @@ export function userSshRoute(
  * Names the jump host or proxy command that the user's SSH configuration uses for a host, such as `ProxyJump bastion`; null for a direct
  * connection. Does not connect.
  */
-export async function userJump(environment: Environment, to: SshHost): Promise<string | null> {
-  return (await commandTo(environment, to, []))?.name ?? null;
+export async function findUserJumpHost(environment: Environment, to: SshHost): Promise<string | null> {
+  return (await resolveProxyCommand(environment, to, []))?.name ?? null;
 }
 
 /** The destination of an `ssh` command. */
@@ -39,7 +39,7 @@ interface SshHost {
   readonly user: string;
 }
 
-async function commandTo(
+async function resolveProxyCommand(
   environment: Environment,
   to: SshHost,
   options: readonly string[],
@@ -97,7 +97,7 @@ export function jumpCommand(
 }
 
 /** Resolves a host alias from the SSH configuration to its real name or address. */
-export async function hostNameOf(environment: Environment, hop: string): Promise<string> {
+export async function resolveHostName(environment: Environment, hop: string): Promise<string> {
   const read = await run('ssh', ['-G', '--', uriOf(hop)], { env: environment, timeout: readMs }).catch(
     () => null,
   );

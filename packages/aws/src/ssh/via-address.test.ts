@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { instanceAnswer, noInstance } from '../testing/answers.js';
 import { scriptedEc2 } from '../testing/scripted-ec2.js';
-import { viaAddress } from './via-address.js';
+import { findViaAddress } from './via-address.js';
 
 /** With no `ssh` on the path, host names are used as given. */
 const environment = { PATH: '/nowhere' };
@@ -15,13 +15,13 @@ test('a bastion’s source address is its private one, which EC2 reports', async
     '<privateIpAddress>10.0.9.4</privateIpAddress><instanceId>',
   );
   const { ec2, calls } = scriptedEc2({ DescribeInstances: [answer] });
-  expect(await viaAddress(bastion, { ec2, environment })).toBe('10.0.9.4');
+  expect(await findViaAddress(bastion, { ec2, environment })).toBe('10.0.9.4');
   expect(calls[0]?.get('Filter.1.Value.1')).toBe('203.0.113.9');
 });
 
 test('a bastion that is reached at a private address needs no EC2 call', async () => {
   const { ec2, calls } = scriptedEc2({});
-  expect(await viaAddress({ kind: 'bastion', jump: 'outer,10.0.9.4' }, { ec2, environment })).toBe(
+  expect(await findViaAddress({ kind: 'bastion', jump: 'outer,10.0.9.4' }, { ec2, environment })).toBe(
     '10.0.9.4',
   );
   expect(calls).toEqual([]);
@@ -29,7 +29,7 @@ test('a bastion that is reached at a private address needs no EC2 call', async (
 
 test('the user must supply the address of a bastion in another account', async () => {
   const { ec2 } = scriptedEc2({ DescribeInstances: [noInstance] });
-  await expect(viaAddress(bastion, { ec2, environment })).rejects.toThrow(
+  await expect(findViaAddress(bastion, { ec2, environment })).rejects.toThrow(
     'no instance of this account and region has the address 203.0.113.9 of the bastion',
   );
 });
@@ -43,5 +43,5 @@ test('an EC2 Instance Connect Endpoint is seen by the address of its interface',
       '<networkInterfaceSet><item><privateIpAddress>10.0.3.8</privateIpAddress></item></networkInterfaceSet>',
     ],
   });
-  expect(await viaAddress(endpoint, { ec2, environment })).toBe('10.0.3.8');
+  expect(await findViaAddress(endpoint, { ec2, environment })).toBe('10.0.3.8');
 });

@@ -6,14 +6,14 @@ import {
   paginateDescribeNetworkInterfaces,
 } from '@aws-sdk/client-ec2';
 import type { Environment } from '../network/variables.js';
-import { egressAddress } from './egress-address.js';
-import { hostNameOf } from './user-ssh-route.js';
+import { findEgressAddress } from './egress-address.js';
+import { resolveHostName } from './user-ssh-route.js';
 import type { Via } from './via.js';
 
 /** Matches the private IPv4 ranges of RFC 1918. */
 const privateBlocks = /^(10\.|192\.168\.|172\.(1[6-9]|2\d|3[01])\.)/;
 
-/** The dependencies of {@link viaAddress}. */
+/** The dependencies of {@link findViaAddress}. */
 export interface ViaRequest {
   readonly ec2: EC2Client;
   /** The environment for `ssh`, whose configuration may define the bastion as an alias. */
@@ -24,12 +24,12 @@ export interface ViaRequest {
  * The IPv4 source address that instances see for SSH through a bastion or endpoint. Rejects with an Error that explains why the user must
  * supply it.
  */
-export async function viaAddress(via: Via, asked: ViaRequest): Promise<string> {
-  return via.kind === 'endpoint' ? endpointAddress(via.id, asked) : bastionAddress(via.jump, asked);
+export async function findViaAddress(via: Via, asked: ViaRequest): Promise<string> {
+  return via.kind === 'endpoint' ? findEndpointAddress(via.id, asked) : findBastionAddress(via.jump, asked);
 }
 
-async function bastionAddress(jump: string, { ec2, environment }: ViaRequest): Promise<string> {
-  const host = await hostNameOf(environment, jump.split(',').at(-1) ?? '');
+async function findBastionAddress(jump: string, { ec2, environment }: ViaRequest): Promise<string> {
+  const host = await resolveHostName(environment, jump.split(',').at(-1) ?? '');
   const { address } = await lookup(host, { family: 4 }).catch(() => {
     throw new Error(`the address of the bastion ${host} is unknown`);
   });
@@ -43,11 +43,11 @@ async function bastionAddress(jump: string, { ec2, environment }: ViaRequest): P
   throw new Error(`no instance of this account and region has the address ${address} of the bastion ${host}`);
 }
 
-async function endpointAddress(id: string, { ec2, environment }: ViaRequest): Promise<string> {
+async function findEndpointAddress(id: string, { ec2, environment }: ViaRequest): Promise<string> {
   const question = new DescribeInstanceConnectEndpointsCommand({ InstanceConnectEndpointIds: [id] });
   const { InstanceConnectEndpoints: [endpoint] = [] } = await ec2.send(question);
   if (endpoint === undefined) throw new Error(`there is no endpoint ${id} in this region`);
-  if (endpoint.PreserveClientIp === true) return egressAddress(environment);
+  if (endpoint.PreserveClientIp === true) return findEgressAddress(environment);
   const { NetworkInterfaceIds = [] } = endpoint;
   for await (const { NetworkInterfaces = [] } of paginateDescribeNetworkInterfaces(
     { client: ec2 },

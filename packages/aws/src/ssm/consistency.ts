@@ -52,7 +52,7 @@ export function readOwnWrites(
   covers: (name: string) => boolean,
   read: () => Promise<readonly Parameter[]>,
 ): Promise<readonly Parameter[]> {
-  return untilShown(async () => {
+  return waitUntilVisible(async () => {
     const due = [...(recentWrites.get(ssm) ?? [])].filter(
       ([name, { until }]) => covers(name) && until > performance.now(),
     );
@@ -65,7 +65,7 @@ export function readOwnWrites(
 }
 
 async function awaitVisible(ssm: SSMClient, Names: string[], written: Written): Promise<void> {
-  await untilShown(async () => {
+  await waitUntilVisible(async () => {
     const { Parameters = [] } = await ssm.send(new GetParametersCommand({ Names, WithDecryption: false }));
     return judge(
       Parameters,
@@ -95,7 +95,7 @@ function judge<T>(value: T, stale: readonly string[]): PollResult<T> {
 }
 
 /** Errors are final, because the client has already retried them. */
-function untilShown<T>(attempt: () => Promise<PollResult<T>>): Promise<T> {
+function waitUntilVisible<T>(attempt: () => Promise<PollResult<T>>): Promise<T> {
   return poll(attempt, {
     what: 'Parameter Store to show a change',
     everyMs: 100,

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { closeClients, newClients, type Clients } from '../calls/clients.js';
 import { poll } from '../wait/poll.js';
 import { publishOutputs } from './outputs.js';
-import { parametersBelow } from './secrets.js';
+import { listParametersBelow } from './secrets.js';
 
 let cloud: LocalCloud;
 let clients: Clients;
@@ -35,7 +35,7 @@ test('outputs are published as plain parameters, and only changed ones are writt
   expect(await publishOutputs(clients.ssm, whose, { addresses, authority: 'new' })).toEqual(['authority']);
   expect(await publishOutputs(clients.ssm, whose, { addresses })).toEqual(['authority']);
   expect(await publishOutputs(clients.ssm, whose, { addresses })).toEqual([]);
-  expect(await parametersBelow(clients.ssm, '/moult/prod/etcd-outputs/')).toMatchObject([
+  expect(await listParametersBelow(clients.ssm, '/moult/prod/etcd-outputs/')).toMatchObject([
     { Name: '/moult/prod/etcd-outputs/addresses', Type: 'String', Value: addresses },
   ]);
 });

@@ -2,7 +2,7 @@ import type { SSMClient } from '@aws-sdk/client-ssm';
 import { tagKeys } from '../ec2/tags.js';
 import { putParameter } from './consistency.js';
 import { parameterFolders } from './parameter-folders.js';
-import { ClusterSecrets, parametersBelow } from './secrets.js';
+import { ClusterSecrets, listParametersBelow } from './secrets.js';
 
 /** The cluster whose outputs are published. */
 export interface OutputsOf {
@@ -24,7 +24,7 @@ export async function publishOutputs(
   values: Readonly<Record<string, string>>,
 ): Promise<readonly string[]> {
   const folder = new ClusterSecrets(ssm, { environment, cluster: parameterFolders(cluster).outputs });
-  const known = await valuesBelow(ssm, folder.path);
+  const known = await readValuesBelow(ssm, folder.path);
   const Tags = [
     ...Object.entries(tags).map(([Key, Value]) => ({ Key, Value })),
     { Key: tagKeys.environment, Value: environment },
@@ -43,8 +43,8 @@ export async function publishOutputs(
   return [...changed.map(([name]) => name), ...gone];
 }
 
-async function valuesBelow(ssm: SSMClient, path: string): Promise<ReadonlyMap<string, string>> {
-  const found = (await parametersBelow(ssm, `${path}/`)).map(
+async function readValuesBelow(ssm: SSMClient, path: string): Promise<ReadonlyMap<string, string>> {
+  const found = (await listParametersBelow(ssm, `${path}/`)).map(
     ({ Name = '', Value = '' }) => [Name.slice(path.length + 1), Value] as const,
   );
   return new Map(found.filter(([name]) => !name.includes('/')));

@@ -75,18 +75,18 @@ export class ClusterSecrets {
   static async clustersOf(ssm: SSMClient, environment: string): Promise<readonly string[]> {
     const { path } = new ClusterSecrets(ssm, { environment, cluster: 'any' });
     const below = path.slice(0, -'any'.length);
-    const names = await namesBelow(ssm, below);
+    const names = await listNamesBelow(ssm, below);
     return [...new Set(names.map((name) => name.split('/')[0] ?? ''))].sort();
   }
 
   /** The sorted names of the existing secrets. They are listed without decryption, so the response holds no value. */
   async list(): Promise<readonly string[]> {
-    return [...(await namesBelow(this.#ssm, `${this.path}/`))].sort();
+    return [...(await listNamesBelow(this.#ssm, `${this.path}/`))].sort();
   }
 
   /** When each secret was last written, by name. No value is read. */
   async modified(): Promise<ReadonlyMap<string, Date>> {
-    return modifiedBelow(this.#ssm, `${this.path}/`);
+    return readModificationTimes(this.#ssm, `${this.path}/`);
   }
 
   /**
@@ -145,19 +145,19 @@ export class ClusterSecrets {
 }
 
 /** The names of the parameters under a path that ends in a slash, relative to it. No value is read. */
-async function namesBelow(ssm: SSMClient, path: string): Promise<readonly string[]> {
-  return [...(await modifiedBelow(ssm, path)).keys()];
+async function listNamesBelow(ssm: SSMClient, path: string): Promise<readonly string[]> {
+  return [...(await readModificationTimes(ssm, path)).keys()];
 }
 
-async function modifiedBelow(ssm: SSMClient, path: string): Promise<ReadonlyMap<string, Date>> {
-  const found = await parametersBelow(ssm, path);
+async function readModificationTimes(ssm: SSMClient, path: string): Promise<ReadonlyMap<string, Date>> {
+  const found = await listParametersBelow(ssm, path);
   return new Map(
     found.map(({ Name = '', LastModifiedDate = new Date(0) }) => [Name.slice(path.length), LastModifiedDate]),
   );
 }
 
 /** Lists the parameters at any depth under a path that ends in a slash, without decrypting them. */
-export function parametersBelow(ssm: SSMClient, path: string): Promise<readonly Parameter[]> {
+export function listParametersBelow(ssm: SSMClient, path: string): Promise<readonly Parameter[]> {
   const list = async (): Promise<readonly Parameter[]> => {
     const found: Parameter[] = [];
     const which = { Path: path.slice(0, -1), Recursive: true, WithDecryption: false };

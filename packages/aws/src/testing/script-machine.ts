@@ -100,8 +100,8 @@ esac`,
       return Promise.resolve({ ended: { kind: 'exited', code: status ?? 1 }, stdout, stderr });
     };
     const session = { target: { name: 'i-1' }, exec } as SshSession;
-    const doors = { open: () => Promise.resolve(session), drop: () => undefined };
-    return { site: { name: 'kv', unit: 'kv', nodes: [this.node] }, doors, now: () => 0 };
+    const sshPool = { open: () => Promise.resolve(session), drop: () => undefined };
+    return { site: { name: 'kv', unit: 'kv', nodes: [this.node] }, sshPool, now: () => 0 };
   }
 
   [Symbol.dispose](): void {

@@ -38,7 +38,7 @@ export class SimulatedEc2 {
   #answer(params: URLSearchParams): object {
     const action = params.get('Action') ?? '';
     try {
-      const act = this.#looks[action] ?? this.#changes[action];
+      const act = this.#describeActions[action] ?? this.#changes[action];
       if (act === undefined) throw new Refused(`${action}.IsNotSimulated`);
       return answerOf(action, act(params));
     } catch (error) {
@@ -47,7 +47,7 @@ export class SimulatedEc2 {
     }
   }
 
-  readonly #looks: Readonly<Record<string, (params: URLSearchParams) => Row>> = {
+  readonly #describeActions: Readonly<Record<string, (params: URLSearchParams) => Row>> = {
     DescribeInstances: (params) => ({
       reservationSet: this.#instances(params).map((one) => ({ instancesSet: [this.#rowOf(one)] })),
     }),

@@ -60,10 +60,10 @@ function answerTo(script: string, command: string, machine: Machine, { world, si
 }
 
 /** Connects to a node's member; rejects if it is unreachable. */
-export type WayToMember = (node: string) => Promise<unknown>;
+export type MemberConnector = (node: string) => Promise<unknown>;
 
 /** A driver for the simulated service. It reaches each member through `wayTo`, and gives each its own copy of the voter list. */
-export function simulatedDriver(world: World, rules: ServiceRules, wayTo: WayToMember): ServiceDriver {
+export function simulatedDriver(world: World, rules: ServiceRules, wayTo: MemberConnector): ServiceDriver {
   const carry = (effect: Effect) => Promise.resolve(world.carryOut(effect, { token: '' }));
   return {
     rules,

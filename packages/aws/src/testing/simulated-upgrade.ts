@@ -96,14 +96,14 @@ async function planAndRun(
   { aside, recorded, calls }: Watcher & { readonly calls: () => number },
 ): Promise<readonly string[]> {
   const ports = portsOn(scenario, cloud, aside);
-  const plan = await planOnLook(scenario, ports);
-  let wish: 'none' | 'now' = 'none';
-  const events = run(ports, { plan, holder: 'runner-1', stop: { wish: () => wish } });
+  const plan = await observeAndPlan(scenario, ports);
+  let stopRequest: 'none' | 'now' = 'none';
+  const events = run(ports, { plan, holder: 'runner-1', stop: { wish: () => stopRequest } });
   for (;;) {
     const next = await events.next();
     if (next.done === true) return [next.value.kind, ...aftermath(scenario.world, plan)];
     if (next.value.kind !== 'recorded') continue;
-    if (recorded(next.value.entry.fact, calls()) === 'stop') wish = 'now';
+    if (recorded(next.value.entry.fact, calls()) === 'stop') stopRequest = 'now';
   }
 }
 
@@ -111,12 +111,12 @@ async function planAndRun(
  * The maximum number of attempts to observe the cluster for planning. The first ones may be incomplete, because SSH sessions to hundreds of
  * instances are still opening.
  */
-const looks = 20;
+const maxObservations = 20;
 
-async function planOnLook(scenario: Scenario, ports: Ports): Promise<Plan> {
+async function observeAndPlan(scenario: Scenario, ports: Ports): Promise<Plan> {
   const release = scenario.release('2');
   const refusals = new Set<string>();
-  for (let look = 0; look < looks; look += 1) {
+  for (let observation = 0; observation < maxObservations; observation += 1) {
     const observation = await gather(ports, release);
     const planned = planUpgrade({ intent: 'upgrade', release, observation, rules: scenario.rules });
     if (planned.kind === 'planned') return planned.plan;
@@ -166,19 +166,19 @@ function portsOn(
 ): Ports {
   const now = (): number => world.time.now;
   const parts = { ec2, ec2Reads, site, now };
-  const doors = new SshPool({
+  const sshPool = new SshPool({
     ec2Reads,
     pins: new S3Pins(s3, { bucket, prefix: 'pins/' }),
     login: { user: 'admin', auth: { kind: 'agent', socket: '' } },
     hostOf: ({ privateAddress }) => privateAddress,
     open: simulatedSessions(world, site),
   });
-  const observer = new AwsObserver({ ec2Reads, site, doors, service: 'kv', now });
-  const wayTo = async (node: string) => doors.open(await observer.instanceOf(node), 3_000);
+  const observer = new AwsObserver({ ec2Reads, site, doors: sshPool, service: 'kv', now });
+  const wayTo = async (node: string) => sshPool.open(await observer.instanceOf(node), 3_000);
   return {
     machines: new Ec2Machines(parts),
     belongings: new Ec2Attachments(parts, { keepSnapshotsMs: 1_000 }),
-    guests: new SshGuests(parts, doors, 'kv'),
+    guests: new SshGuests(parts, sshPool, 'kv'),
     driver: simulatedDriver(world, rules, wayTo),
     changeMember: (effect, call) => Promise.resolve(world.carryOut(effect, call)),
     eyes: observer,

@@ -1,19 +1,23 @@
 import { expect, test } from 'vitest';
 import { DeadlinePassed, poll, type PollResult } from './poll.js';
 
-const patience = { what: 'a thing', everyMs: 1, deadlineMs: 60_000 };
+const polling = { what: 'a thing', everyMs: 1, deadlineMs: 60_000 };
 const fault = (name: string): Error => Object.assign(new Error(`${name} happened`), { name });
 
 test('it polls until it is done', async () => {
-  let looks = 0;
-  const look = (): Promise<PollResult<number>> =>
-    Promise.resolve(++looks === 3 ? { kind: 'done', value: looks } : { kind: 'not-yet', because: 'early' });
-  expect(await poll(look, patience)).toBe(3);
+  let observationCount = 0;
+  const observe = (): Promise<PollResult<number>> =>
+    Promise.resolve(
+      ++observationCount === 3
+        ? { kind: 'done', value: observationCount }
+        : { kind: 'not-yet', because: 'early' },
+    );
+  expect(await poll(observe, polling)).toBe(3);
 });
 
 test('past the deadline it says what was awaited and what was seen last', async () => {
   const waiting = poll(() => Promise.resolve({ kind: 'not-yet', because: 'state pending' }), {
-    ...patience,
+    ...polling,
     deadlineMs: 20,
   });
   await expect(waiting).rejects.toBeInstanceOf(DeadlinePassed);
@@ -21,24 +25,26 @@ test('past the deadline it says what was awaited and what was seen last', async 
 });
 
 test('expired credentials end a wait at the first attempt', async () => {
-  let looks = 0;
-  const look = (): Promise<PollResult<never>> => {
-    looks += 1;
+  let observationCount = 0;
+  const observe = (): Promise<PollResult<never>> => {
+    observationCount += 1;
     return Promise.reject(fault('ExpiredToken'));
   };
-  await expect(poll(look, patience)).rejects.toThrow('ExpiredToken happened');
-  expect(looks).toBe(1);
+  await expect(poll(observe, polling)).rejects.toThrow('ExpiredToken happened');
+  expect(observationCount).toBe(1);
 });
 
 test('a transient error does not end a wait', async () => {
-  let looks = 0;
-  const look = (): Promise<PollResult<string>> =>
-    ++looks < 3 ? Promise.reject(fault('InternalError')) : Promise.resolve({ kind: 'done', value: 'there' });
-  expect(await poll(look, patience)).toBe('there');
+  let observationCount = 0;
+  const observe = (): Promise<PollResult<string>> =>
+    ++observationCount < 3
+      ? Promise.reject(fault('InternalError'))
+      : Promise.resolve({ kind: 'done', value: 'there' });
+  expect(await poll(observe, polling)).toBe('there');
 });
 
 test('a persistent error is reported at the deadline', async () => {
-  const waiting = poll(() => Promise.reject(fault('InternalError')), { ...patience, deadlineMs: 20 });
+  const waiting = poll(() => Promise.reject(fault('InternalError')), { ...polling, deadlineMs: 20 });
   await expect(waiting).rejects.toThrow(/last seen: InternalError happened/);
 });
 
@@ -49,7 +55,7 @@ test('an abort ends the pause between two attempts, with its reason', async () =
       setTimeout(() => stop.abort(new Error('interrupted')), 5);
       return Promise.resolve({ kind: 'not-yet', because: 'early' });
     },
-    { ...patience, everyMs: 60_000, deadlineMs: 120_000, signal: stop.signal },
+    { ...polling, everyMs: 60_000, deadlineMs: 120_000, signal: stop.signal },
   );
   await expect(waiting).rejects.toThrow('interrupted');
 });
@@ -59,18 +65,18 @@ test('an attempt that hangs is cut off at the deadline', async () => {
     new Promise((_, reject) => {
       signal.addEventListener('abort', () => reject(signal.reason as Error));
     });
-  await expect(poll(hang, { ...patience, deadlineMs: 30 })).rejects.toBeInstanceOf(DeadlinePassed);
+  await expect(poll(hang, { ...polling, deadlineMs: 30 })).rejects.toBeInstanceOf(DeadlinePassed);
 });
 
 test('the caller is told the reason for each wait, including transient errors', async () => {
   const seen: string[] = [];
-  const looks = [
+  const observations = [
     () => Promise.resolve({ kind: 'not-yet', because: 'it is pending' } as const),
     () => Promise.reject(fault('InternalError')),
     () => Promise.resolve({ kind: 'done', value: 'there' } as const),
   ];
-  await poll(() => looks.shift()?.() ?? Promise.reject(new Error('too many looks')), {
-    ...patience,
+  await poll(() => observations.shift()?.() ?? Promise.reject(new Error('too many looks')), {
+    ...polling,
     tell: (text) => seen.push(text),
   });
   expect(seen).toEqual(['it is pending', 'InternalError happened']);
@@ -88,7 +94,7 @@ test('with wholeMs, each new reason restarts the deadline, up to the total limit
           second === 20 ? { kind: 'done', value: second } : { kind: 'not-yet', because: news(second) },
         );
       },
-      { ...patience, deadlineMs: 5000, wholeMs: 30_000, now: () => now },
+      { ...polling, deadlineMs: 5000, wholeMs: 30_000, now: () => now },
     );
   const everyFourth = (second: number): string => `phase ${String(Math.floor(second / 4))}`;
   expect(await waiting(everyFourth)).toBe(20);
@@ -101,7 +107,7 @@ test('with wholeMs, each new reason restarts the deadline, up to the total limit
       now += 1000;
       return Promise.resolve({ kind: 'not-yet', because: String(now) });
     },
-    { ...patience, deadlineMs: 5000, wholeMs: 30_000, now: () => now },
+    { ...polling, deadlineMs: 5000, wholeMs: 30_000, now: () => now },
   );
   await expect(endless).rejects.toBeInstanceOf(DeadlinePassed);
   expect(now).toBe(30_000);

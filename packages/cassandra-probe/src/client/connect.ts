@@ -1,4 +1,4 @@
-import { clientCache, memberRoute, passwordLogin, secretOf } from '@moult/member-probe/internal';
+import { clientCache, resolveMemberRoute, readPasswordLogin, readSecret } from '@moult/member-probe/internal';
 import type { ClusterConnection } from '@moult/service';
 import { CqlMember, type Login, type MemberOptions } from './member.js';
 
@@ -33,15 +33,15 @@ export function memberOf(
   role: Role | 'default' = 'moult',
 ): CqlMember {
   const isDefault = role === 'default' && connection.adopted === undefined;
-  const route: MemberOptions['route'] = () => memberRoute(connection, node, port);
+  const route: MemberOptions['route'] = () => resolveMemberRoute(connection, node, port);
   const login: MemberOptions['login'] = async () =>
-    isDefault ? defaultLogin : passwordLogin(connection, role);
+    isDefault ? defaultLogin : readPasswordLogin(connection, role);
   return cached(connection, `${role} ${node}`, () => new CqlMember({ node, route, login }));
 }
 
 /** Creates a CQL client for a node with a login that is not among the cluster's secrets. */
 export function loginAs(connection: ClusterConnection, node: string, login: Login): CqlMember {
-  const route: MemberOptions['route'] = () => memberRoute(connection, node, port);
+  const route: MemberOptions['route'] = () => resolveMemberRoute(connection, node, port);
   return new CqlMember({ node, route, login: () => Promise.resolve(login) });
 }
 
@@ -49,9 +49,9 @@ export function loginAs(connection: ClusterConnection, node: string, login: Logi
 export type NodeNamer = (address: string) => string;
 
 /** Cassandra knows its members only by address, so the nodes of an adopted cluster are named `ip-10-0-1-5`. */
-export async function namerOf(connection: ClusterConnection): Promise<NodeNamer> {
+export async function createNodeNamer(connection: ClusterConnection): Promise<NodeNamer> {
   if (connection.adopted !== undefined) return (address) => `ip-${address.replaceAll(/[^\da-f]/g, '-')}`;
-  const lines = (await secretOf(connection, secretNames.addresses)).split(/\r?\n/);
+  const lines = (await readSecret(connection, secretNames.addresses)).split(/\r?\n/);
   const names = new Map(lines.map((line) => line.split(' ') as [string, string]));
   return (address) => names.get(address) ?? address;
 }

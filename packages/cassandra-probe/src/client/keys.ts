@@ -7,7 +7,7 @@ import { ensureOwnSchema, mixedVersions, probeKeyspace } from './schema.js';
 const table = `${probeKeyspace}.keys`;
 
 /** Writes at QUORUM through one member. It reads at ONE, which is the member's own copy if it is a replica of the key. */
-export async function keyValueOf(connection: ClusterConnection, node: string): Promise<KeyValueClient> {
+export async function openKeyValue(connection: ClusterConnection, node: string): Promise<KeyValueClient> {
   if (!(await ensureOwnSchema(connection, node))) throw new Error(mixedVersions);
   const member = memberOf(connection, node);
   const change = { name: table, level: levels.quorum, row: anyRow };

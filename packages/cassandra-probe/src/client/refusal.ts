@@ -1,5 +1,5 @@
 import { MemberRefused } from '@moult/member-probe';
-import type { Asked, Heard } from '@moult/member-probe/internal';
+import type { MemberRequest, Heard } from '@moult/member-probe/internal';
 import { z } from 'zod';
 
 /** The error codes that Moult acts on. Source: section 8 of the specification of the native protocol v4. */
@@ -16,7 +16,7 @@ export class CqlRefused extends MemberRefused {
   override readonly name: string = 'CqlRefused';
   readonly code: number;
 
-  constructor(asked: Asked, code: number, message: string) {
+  constructor(asked: MemberRequest, code: number, message: string) {
     super(asked, message);
     this.code = code;
   }
@@ -49,7 +49,7 @@ const libraryError = z.object({
 });
 
 /** The member's response within an error of the client library; null if the member did not respond. */
-export function refusalOf(asked: Asked, error: unknown): CqlRefused | null {
+export function refusalOf(asked: MemberRequest, error: unknown): CqlRefused | null {
   const { data } = libraryError.safeParse(error);
   if (data === undefined) return null;
   const { name, message, code, innerErrors } = data;

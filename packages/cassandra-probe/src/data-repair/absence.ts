@@ -2,8 +2,8 @@ import { quoteForShell, runOnNode } from '@moult/member-probe/internal';
 import {
   type AbsenceLimit,
   isShort,
-  type MemberSeen,
-  type ServiceSeen,
+  type ObservedMember,
+  type ObservedService,
   spanText,
   type StateAtRisk,
   toRebuildGroup,
@@ -76,7 +76,7 @@ export function listExpired(tables: readonly AbsenceLimit[], absenceMs: number):
 }
 
 /** Whether the healthy members can rebuild a node. Moult cannot rebuild one of an adopted cluster. Pure. */
-export function canRebuild({ adopted }: ClusterConnection, seen: ServiceSeen, node: string): boolean {
+export function canRebuild({ adopted }: ClusterConnection, seen: ObservedService, node: string): boolean {
   if (adopted !== undefined || seen.groups === undefined) return false;
   const isHealthy = (name: string): boolean =>
     seen.members.some(
@@ -95,13 +95,13 @@ export interface AbsenceEvidence {
 
 /** The consequences of one member's absence. */
 export interface AbsenceVerdict {
-  readonly member: MemberSeen;
+  readonly member: ObservedMember;
   readonly atRisk: readonly StateAtRisk[];
   readonly cautions: readonly string[];
 }
 
 /** Safety rule: a node whose peers may have dropped tombstones that it lacks is rebuilt, and not started. Pure. */
-export function judgeAbsence(member: MemberSeen, evidence: AbsenceEvidence): AbsenceVerdict {
+export function judgeAbsence(member: ObservedMember, evidence: AbsenceEvidence): AbsenceVerdict {
   const { absence, tables, accepted, isRebuildable } = evidence;
   const { node, answer } = member;
   const expired = listExpired(tables, absence.atLeastMs);

@@ -1,4 +1,4 @@
-import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedService } from '@moult/rolling-upgrade/internal';
 import { clusterFindings } from './health.js';
 import type { Reading } from './observe.js';
 import type { Records } from '../data-repair/attendant.js';
@@ -8,7 +8,7 @@ import { describeSchedule, findObstacle, listDataRepairs, listRepairWork } from 
 export function addDataRepairs(
   { seen, reports }: Reading,
   { ledgers, unread, unusable }: Records,
-): ServiceSeen {
+): ObservedService {
   const healthy = seen.members.flatMap(({ node, answer }) =>
     answer.kind === 'answered' && answer.healthy ? node : [],
   );

@@ -1,8 +1,8 @@
 import { leaseEnded, outcomeOfError } from '@moult/member-probe/internal';
 import { done, type ServiceDriver } from '@moult/rolling-upgrade';
-import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedService } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection, DriverInput } from '@moult/service';
-import { memberOf, namerOf } from '../client/connect.js';
+import { memberOf, createNodeNamer } from '../client/connect.js';
 import { readIdentity } from '../client/facts.js';
 import { isTransient } from '../client/refusal.js';
 import { readRing } from '../client/ring.js';
@@ -47,7 +47,10 @@ export function cassandraDriver({
             kind: 'refused',
             because: `the table for sentinel keys must be created, and ${mixedVersions}`,
           };
-        const [member, nameOf] = [await memberOf(connection, node).locate(), await namerOf(connection)];
+        const [member, nameOf] = [
+          await memberOf(connection, node).locate(),
+          await createNodeNamer(connection),
+        ];
         const limits = limitsOf(connection);
         const ring = await readRing(member, await readIdentity(member, nameOf, limits), nameOf, limits);
         await sentinels.write(member, ring, plan, { ...limits, beforeSend });
@@ -67,7 +70,7 @@ async function addWork(
   connection: ClusterConnection,
   { seen, reports }: Reading,
   repairing: readonly string[],
-): Promise<ServiceSeen> {
+): Promise<ObservedService> {
   const nodes = [...listSilent(seen), ...repairing];
   const work = reports.map((facts) =>
     readWork(memberOf(connection, facts.node), facts, nodes, limitsOf(connection)),

@@ -1,5 +1,5 @@
 import { reasonOf } from '@moult/member-probe/internal';
-import type { ServiceSeen, UnsafeSetting } from '@moult/rolling-upgrade/internal';
+import type { ObservedService, UnsafeSetting } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection, ScriptResult } from '@moult/service';
 import { memberOf } from '../client/connect.js';
 import { dataDirectories, readSettings } from '../client/facts.js';
@@ -59,7 +59,7 @@ function durableDirectories(settings: Settings): readonly string[] {
  * Reports Cassandra directories that an upgrade would not preserve. Safety rule: a commit log or hints on the root volume would be lost
  * when the instance is replaced.
  */
-async function layoutProblems(
+async function findLayoutProblems(
   connection: ClusterConnection,
   node: string,
 ): Promise<readonly UnsafeSetting[]> {
@@ -91,12 +91,15 @@ function hasOldFiles(connection: ClusterConnection, node: string): Promise<boole
 }
 
 /** Adds the findings on the members' disks. They are too slow for the frequent health polling during an upgrade. */
-export async function inspectFiles(connection: ClusterConnection, seen: ServiceSeen): Promise<ServiceSeen> {
+export async function inspectFiles(
+  connection: ClusterConnection,
+  seen: ObservedService,
+): Promise<ObservedService> {
   const answered = seen.members.flatMap(({ node, answer }) =>
     answer.kind === 'answered' ? { node, version: answer.version } : [],
   );
   const inspections = answered.map(async ({ node, version }) => ({
-    unsafe: connection.adopted === undefined ? [] : await layoutProblems(connection, node),
+    unsafe: connection.adopted === undefined ? [] : await findLayoutProblems(connection, node),
     old: isLastStage(version) && (await hasOldFiles(connection, node)) ? [node] : [],
   }));
   const found = await Promise.all(inspections);

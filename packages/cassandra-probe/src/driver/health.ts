@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { MemberAnswer } from '@moult/rolling-upgrade';
-import type { MemberProblem, ServiceSeen, UnsafeSetting } from '@moult/rolling-upgrade/internal';
+import type { MemberProblem, ObservedService, UnsafeSetting } from '@moult/rolling-upgrade/internal';
 import { type Identity, type MemberFacts, readHintWindowMs } from '../client/facts.js';
 
 /** Gossip states of nodes that are no longer members. */
@@ -72,7 +72,7 @@ function findProblems(status: string | undefined, sees: readonly string[]): read
 export function clusterFindings(
   all: readonly MemberFacts[],
   ownRepairs: readonly string[] = [],
-): Pick<ServiceSeen, 'catchUp' | 'unsafe' | 'waitsFor'> {
+): Pick<ObservedService, 'catchUp' | 'unsafe' | 'waitsFor'> {
   const windows = all.flatMap(({ node, settings }) => {
     const windowMs = readHintWindowMs(settings);
     return windowMs === null ? [] : [{ node, setting: 'max_hint_window', windowMs, remedy: 'Raise it' }];

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { levels, type Statement } from '../client/member.js';
 import { codes, CqlRefused } from '../client/refusal.js';
-import { probesOf, seenUpBy } from './liveness.js';
+import { probesOf, listLivePeers } from './liveness.js';
 
 const nodes = ['a', 'b', 'c', 'd', 'e', 'f'];
 
@@ -25,7 +25,7 @@ async function seen(
     return Promise.reject(new CqlRefused({ member: 'a', question: '' }, codes.unavailable, 'unavailable'));
   };
   const candidates = nodes.filter((node) => !drained.includes(node) && node !== unreachable);
-  const up = await seenUpBy({ node: 'a', run }, { probes, candidates }, {});
+  const up = await listLivePeers({ node: 'a', run }, { probes, candidates }, {});
   return [...up].toSorted().join('');
 }
 

@@ -25,7 +25,7 @@ export function probesOf({ entries, keyspaces }: Ring): readonly Probe[] {
  * `Unavailable` unless it considers enough replicas up. So each probe reads one token at a consistency level that needs all of its
  * candidate replicas.
  */
-export async function seenUpBy(
+export async function listLivePeers(
   member: Pick<CqlMember, 'node' | 'run'>,
   { probes: all, candidates }: { readonly probes: readonly Probe[]; readonly candidates: readonly string[] },
   limits: CallOptions,

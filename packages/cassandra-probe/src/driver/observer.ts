@@ -1,6 +1,6 @@
 import { reasonOf } from '@moult/member-probe/internal';
 import type { ServiceDriver } from '@moult/rolling-upgrade';
-import type { AbsenceLimit, MemberSeen, ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { AbsenceLimit, ObservedMember, ObservedService } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection } from '@moult/service';
 import { memberOf } from '../client/connect.js';
 import {
@@ -75,7 +75,7 @@ async function readRecords(connection: ClusterConnection, { reports }: Reading):
 }
 
 /** A node that cannot be inspected shows no damage. */
-async function addDamage(connection: ClusterConnection, member: MemberSeen): Promise<MemberSeen> {
+async function addDamage(connection: ClusterConnection, member: ObservedMember): Promise<ObservedMember> {
   const { node, answer } = member;
   if (answer.kind === 'silent' || connection.adopted !== undefined) return member;
   const tables = await readDamagedTables(connection, node).catch(() => []);
@@ -92,7 +92,7 @@ async function addAbsences(
   connection: ClusterConnection,
   { seen, reports }: Reading,
   { accepted, findAbsence }: { readonly accepted: readonly string[]; readonly findAbsence: AbsenceReader },
-): Promise<ServiceSeen> {
+): Promise<ObservedService> {
   const { absenceLimits: tables = [], cautions = [] } = seen;
   const verdicts = await Promise.all(
     seen.members.map(async (member) => {

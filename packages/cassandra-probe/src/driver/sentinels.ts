@@ -21,7 +21,7 @@ export class Sentinels {
   readonly #tokens: bigint[] = [];
 
   async write(member: CqlMember, ring: Ring, plan: string, limits: CallOptions): Promise<void> {
-    const values = [await this.#keyOf(member, ring, limits), plan];
+    const values = [await this.#findKey(member, ring, limits), plan];
     await member.run(
       { name: table, cql: `INSERT INTO ${table} (key, plan) VALUES (?, ?)`, values, row: anyRow },
       limits,
@@ -34,7 +34,7 @@ export class Sentinels {
    */
   async read(member: CqlMember, ring: Ring, limits: CallOptions): Promise<string | null> {
     if (!ring.keyspaces.has(sentinelKeyspace)) return null;
-    const values = [await this.#keyOf(member, ring, limits)];
+    const values = [await this.#findKey(member, ring, limits)];
     const row = z.object({ plan: z.string() });
     const [found] = await member.run(
       { name: table, cql: `SELECT plan FROM ${table} WHERE key = ?`, values, row },
@@ -43,10 +43,10 @@ export class Sentinels {
     return found?.plan ?? null;
   }
 
-  async #keyOf(member: CqlMember, { entries }: Ring, limits: CallOptions): Promise<string> {
+  async #findKey(member: CqlMember, { entries }: Ring, limits: CallOptions): Promise<string> {
     for (let from = 0; from < mostKeys; from += batch) {
       if (this.#tokens.length === from)
-        this.#tokens.splice(from, batch, ...(await tokensOf(member, from, limits)));
+        this.#tokens.splice(from, batch, ...(await computeTokens(member, from, limits)));
       const at = this.#tokens
         .slice(from, from + batch)
         .findIndex((token) => ownerOf(entries, token) === member.node);
@@ -60,7 +60,11 @@ export class Sentinels {
  * Asks the server to compute the tokens of a batch of keys. The query uses `system.local`, whose partition key has the same type as the
  * sentinel table's.
  */
-async function tokensOf(member: CqlMember, from: number, limits: CallOptions): Promise<readonly bigint[]> {
+async function computeTokens(
+  member: CqlMember,
+  from: number,
+  limits: CallOptions,
+): Promise<readonly bigint[]> {
   const calls = Array.from({ length: batch }, (_, at) => `token((text) '${String(from + at)}')`);
   const cql = `SELECT [${calls.join(', ')}] AS tokens FROM system.local WHERE key = 'local'`;
   const [row] = await member.run({ name: 'tokens', cql, row: z.object({ tokens: z.array(asText) }) }, limits);

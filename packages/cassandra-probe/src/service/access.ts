@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { secretOf } from '@moult/member-probe/internal';
+import { readSecret } from '@moult/member-probe/internal';
 import { readAuthorityEnd } from '@moult/member-probe/internal/certificates';
 import type {
   AccessGrant,
@@ -30,7 +30,7 @@ const logins: ApplicationLogins = {
   grantPrefix,
   readPrefix: (keyspace) => keyspace,
   list: async ({ reach }) => {
-    const admin = await anyAdmin(reach);
+    const admin = await connectAsSuperuser(reach);
     const roles = await admin.run({
       ...select('system_auth.roles', z.object({ role: z.string() })),
       level: levels.quorum,
@@ -42,7 +42,7 @@ const logins: ApplicationLogins = {
   },
   revoke: async ({ reach }, revoked) => {
     await runAll(
-      await anyAdmin(reach),
+      await connectAsSuperuser(reach),
       revoked.map(({ id }) => `DROP ROLE IF EXISTS ${literal(id)}`),
     );
   },
@@ -54,9 +54,10 @@ export const access: ApplicationAccess = {
   enable: () => Promise.resolve({ kind: 'unchanged' }),
   membersEnd: readAuthorityEnd,
   logins,
-  list: async (operators) => [...(await keyspaces(operators))].map(([name, one]) => grantOf(name, one)),
+  list: async (operators) =>
+    [...(await listApplicationKeyspaces(operators))].map(([name, one]) => grantOf(name, one)),
   issue: async ({ reach, operators, description }, { name, prefix, daysSaid }) => {
-    const granted = (await keyspaces(operators)).get(name);
+    const granted = (await listApplicationKeyspaces(operators)).get(name);
     // Convert the keyspace name to lower case, as CQL does with unquoted names.
     const keyspace = prefix?.toLowerCase() ?? granted ?? name.replaceAll('-', '_');
     if (daysSaid === true) return refused('--days: a Cassandra password does not expire.');
@@ -67,7 +68,7 @@ export const access: ApplicationAccess = {
         command: 'access',
         args: `end ${name}`,
       });
-    const admin = await anyAdmin(reach);
+    const admin = await connectAsSuperuser(reach);
     if (!(await ensureKeyspace(admin, keyspace)))
       return refused(`The keyspace ${keyspace} is new, and ${mixedVersions}.`);
     // Record the grant before creating the role, so that an interruption cannot leave a role that `access list` does not show.
@@ -86,13 +87,13 @@ export const access: ApplicationAccess = {
       kind: 'issued',
       grant: grantOf(name, keyspace),
       login: login.username,
-      files: { 'ca.pem': await secretOf(reach, secretNames.ca), credentials: credentialsFile(login) },
+      files: { 'ca.pem': await readSecret(reach, secretNames.ca), credentials: credentialsFile(login) },
       addresses: description.nodes.map(({ serviceAddress }) => `${serviceAddress}:${String(port)}`),
     };
   },
   end: async (context, name) => {
     const { operators } = context;
-    if (!(await keyspaces(operators)).has(name))
+    if (!(await listApplicationKeyspaces(operators)).has(name))
       return refused('No application has access under this name.', { command: 'access', args: 'list' });
     const own = (await logins.list(context)).filter(({ application }) => application === name);
     await context.recordRevocation?.(own.map(({ id }) => id));
@@ -103,7 +104,7 @@ export const access: ApplicationAccess = {
 };
 
 /** A superuser client of the first member that responds. */
-async function anyAdmin(connection: ClusterConnection): Promise<CqlMember> {
+async function connectAsSuperuser(connection: ClusterConnection): Promise<CqlMember> {
   const errors: unknown[] = [];
   for (const node of connection.nodes) {
     try {
@@ -126,7 +127,7 @@ async function ensureKeyspace(admin: CqlMember, keyspace: string): Promise<boole
 }
 
 /** Keyspace names by application. */
-async function keyspaces(operators: SecretStore): Promise<ReadonlyMap<string, string>> {
+async function listApplicationKeyspaces(operators: SecretStore): Promise<ReadonlyMap<string, string>> {
   const names = (await operators.list()).filter((name) => name.startsWith(grantPrefix));
   return new Map(
     [...(await operators.read(names))].map(([name, one]) => [name.slice(grantPrefix.length), one]),

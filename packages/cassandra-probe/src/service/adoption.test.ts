@@ -1,11 +1,11 @@
 import type { MemberAnswer } from '@moult/rolling-upgrade';
-import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedService } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
 import { clusterProblems } from './adoption.js';
 
 const nodes = ['a', 'b', 'c'];
 
-function seen(ofB: Partial<MemberAnswer>, cluster: Partial<ServiceSeen>): ServiceSeen {
+function seen(ofB: Partial<MemberAnswer>, cluster: Partial<ObservedService>): ObservedService {
   const answer = {
     kind: 'answered',
     healthy: true,
@@ -27,7 +27,7 @@ test('a healthy ring has no problem', () => {
   expect(clusterProblems(seen({}, {}))).toEqual([]);
 });
 
-test.each<[string, Partial<MemberAnswer>, Partial<ServiceSeen>]>([
+test.each<[string, Partial<MemberAnswer>, Partial<ObservedService>]>([
   ['normal service', { healthy: false }, {}],
   ['b does not report c', { sees: ['a', 'b'] }, {}],
   ['member d', { voters: [...nodes, 'd'] }, {}],

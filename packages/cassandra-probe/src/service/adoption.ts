@@ -1,6 +1,6 @@
-import type { MemberSeen, ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedMember, ObservedService } from '@moult/rolling-upgrade/internal';
 import type { AdoptionSupport } from '@moult/service';
-import { memberOf, namerOf, port } from '../client/connect.js';
+import { memberOf, createNodeNamer, port } from '../client/connect.js';
 import { readIdentity } from '../client/facts.js';
 import { anyRow } from '../client/member.js';
 import { CqlRefused } from '../client/refusal.js';
@@ -10,7 +10,7 @@ import { Sentinels } from '../driver/sentinels.js';
 const anyQuery = { name: 'system.local', cql: 'SELECT key FROM system.local', row: anyRow };
 
 /** The reasons why no member may be stopped now. Pure. */
-export function clusterProblems({ members, groups = [], waitsFor = [] }: ServiceSeen): readonly string[] {
+export function clusterProblems({ members, groups = [], waitsFor = [] }: ObservedService): readonly string[] {
   const nodes = members.map(({ node }) => node);
   const tooSmall = groups
     .filter((group) => group.members.length <= group.needs)
@@ -21,7 +21,7 @@ export function clusterProblems({ members, groups = [], waitsFor = [] }: Service
   return [...new Set([...members.flatMap((one) => memberProblems(one, nodes)), ...waitsFor, ...tooSmall])];
 }
 
-function memberProblems({ node, answer }: MemberSeen, nodes: readonly string[]): readonly string[] {
+function memberProblems({ node, answer }: ObservedMember, nodes: readonly string[]): readonly string[] {
   if (answer.kind === 'silent') return [`${node}: ${answer.because}`];
   const { healthy, voters, sees = [] } = answer;
   return [
@@ -65,7 +65,7 @@ export const adoption: AdoptionSupport = {
         if (!(error instanceof CqlRefused)) throw error;
       }),
   memberName: async (connection, node) =>
-    (await readIdentity(memberOf(connection, node), await namerOf(connection))).node,
+    (await readIdentity(memberOf(connection, node), await createNodeNamer(connection))).node,
   read: (connection, node) => memberOf(connection, node).run(anyQuery),
   health: async (connection) => {
     const { seen } = await observe(connection, new Sentinels(), connection.nodes);

@@ -1,4 +1,4 @@
-import { quoteForShell, runOnNode, secretOf } from '@moult/member-probe/internal';
+import { quoteForShell, runOnNode, readSecret } from '@moult/member-probe/internal';
 import type { ClusterConnection } from '@moult/service';
 import { secretNames } from '../client/connect.js';
 import { asCassandra } from '../node/scripts.js';
@@ -47,7 +47,7 @@ const scriptMs = 180_000;
  * `system_auth.roles`. A node that is no replica of the row never reads it. Authentication stays on, and no member restarts.
  */
 export async function importAdmin(reach: ClusterConnection, nodes: readonly string[]): Promise<void> {
-  const password = quoteForShell(await secretOf(reach, secretNames.password('admin')));
+  const password = quoteForShell(await readSecret(reach, secretNames.password('admin')));
   const command = `printf %s ${password} | ${asCassandra} sh -euc ${quoteForShell(script)}`;
   for (const node of nodes) await runOnNode(reach, node, command, scriptMs);
 }

@@ -1,6 +1,6 @@
 import type { ServiceDefinition } from '@moult/service';
 import { port } from '../client/connect.js';
-import { keyValueOf } from '../client/keys.js';
+import { openKeyValue } from '../client/keys.js';
 import { clusterSettings } from '../data-repair/schedule.js';
 import { describeSyncedWrites } from '../driver/commit-log.js';
 import { cassandraDriver } from '../driver/driver.js';
@@ -57,7 +57,7 @@ export const cassandra: ServiceDefinition = {
   rotations: { default: rotation },
   access,
   client,
-  keyValue: keyValueOf,
+  keyValue: openKeyValue,
   workload: async () => (await import('./workload.js')).workload,
 };
 

@@ -1,6 +1,6 @@
-import { secretOf } from '@moult/member-probe/internal';
+import { readSecret } from '@moult/member-probe/internal';
 import type { ClusterConnection } from '@moult/service';
-import { memberOf, namerOf, type Role, secretNames } from '../client/connect.js';
+import { memberOf, createNodeNamer, type Role, secretNames } from '../client/connect.js';
 import { readIdentity } from '../client/facts.js';
 import { type CqlMember, literal } from '../client/member.js';
 import { codes, hasCode } from '../client/refusal.js';
@@ -56,7 +56,7 @@ export async function createOwnRole(connection: ClusterConnection, admin: CqlMem
 }
 
 async function quotePassword(connection: ClusterConnection, role: Role): Promise<string> {
-  return literal(await secretOf(connection, secretNames.password(role)));
+  return literal(await readSecret(connection, secretNames.password(role)));
 }
 
 /** Whether a client's login is accepted. Rejects if that is unknown. */
@@ -75,7 +75,7 @@ export async function canLogIn(member: CqlMember): Promise<boolean> {
  * stored only on nodes that are no longer its replicas.
  */
 async function requireWholeRing(connection: ClusterConnection, member: CqlMember): Promise<void> {
-  const nameOf = await namerOf(connection);
+  const nameOf = await createNodeNamer(connection);
   const { entries } = await readRing(member, await readIdentity(member, nameOf), nameOf);
   const missing = connection.nodes.filter((name) => !entries.some(({ node }) => node === name));
   if (missing.length > 0) throw new Error(`these nodes have not joined the ring yet: ${missing.join(', ')}`);

@@ -1,4 +1,4 @@
-import { secretOf, tryLogin } from '@moult/member-probe/internal';
+import { readSecret, tryLogin } from '@moult/member-probe/internal';
 import type { ClusterConnection, LoginSupport } from '@moult/service';
 import { loginAs, type Role, roles, secretNames } from '../client/connect.js';
 import type { Login } from '../client/member.js';
@@ -33,5 +33,5 @@ export const logins: LoginSupport = {
 };
 
 async function readLogin(reach: ClusterConnection, username: Role): Promise<Login> {
-  return { username, password: await secretOf(reach, secretNames.password(username)) };
+  return { username, password: await readSecret(reach, secretNames.password(username)) };
 }

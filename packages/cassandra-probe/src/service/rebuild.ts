@@ -1,6 +1,6 @@
 import { runOnNode } from '@moult/member-probe/internal';
 import type { OnlyCopy, Rebuild, RebuildContext } from '@moult/service';
-import { memberOf, namerOf } from '../client/connect.js';
+import { memberOf, createNodeNamer } from '../client/connect.js';
 import { readFacts, readIdentity } from '../client/facts.js';
 import { isInRing, readRing } from '../client/ring.js';
 import { buildLostHintsScript, buildNewLedgerScript, scheduleMarker } from '../data-repair/install.js';
@@ -112,7 +112,7 @@ export const rebuild: Rebuild = {
 
 /** Safety rule: every peer that responds is queried, because one of them may not know a new keyspace yet. */
 async function listOnlyCopies({ connection, node }: RebuildContext): Promise<readonly OnlyCopy[]> {
-  const [nameOf, limits] = [await namerOf(connection), { deadlineMs: peerMs }];
+  const [nameOf, limits] = [await createNodeNamer(connection), { deadlineMs: peerMs }];
   const replies = await Promise.allSettled(
     connection.nodes.map(async (name) => {
       const peer = memberOf(connection, name);
@@ -144,7 +144,7 @@ export async function readState({
   connection,
   node,
 }: RebuildContext): Promise<'absent' | 'joined' | 'joining'> {
-  const [nameOf, limits] = [await namerOf(connection), { deadlineMs: peerMs }];
+  const [nameOf, limits] = [await createNodeNamer(connection), { deadlineMs: peerMs }];
   const replies = await Promise.allSettled(
     connection.nodes.map(async (name) => {
       const peer = memberOf(connection, name);

@@ -1,4 +1,4 @@
-import { secretOf } from '@moult/member-probe/internal';
+import { readSecret } from '@moult/member-probe/internal';
 import { createExpirySupport, createServerRotation } from '@moult/member-probe/internal/certificates';
 import {
   type CertificateSupport,
@@ -39,7 +39,7 @@ export const passwords: PasswordRotation = {
   change: async ({ reach, running, secrets, operators, next }) => {
     const known = new Set([
       next(adminPassword),
-      await secretOf(reach, adminPassword),
+      await readSecret(reach, adminPassword),
       ...(await readHistory(operators)),
     ]);
     // Safety rule: the history is written first, because only a superuser's login can reset the passwords of restored data.
@@ -58,11 +58,11 @@ export const passwords: PasswordRotation = {
 export async function resetPasswords({ reach, saved, operators }: RestoreContext): Promise<void> {
   const known = new Set([
     ...[adminPassword, passwordHistory].flatMap((name) => saved.get(name)?.split('\n') ?? []),
-    await secretOf(reach, adminPassword),
+    await readSecret(reach, adminPassword),
     ...(await readHistory(operators)),
   ]);
   for (const username of roles) {
-    const password = await secretOf(reach, secretNames.password(username));
+    const password = await readSecret(reach, secretNames.password(username));
     await setPassword(reach, reach.nodes, { username, password }, known);
   }
 }
@@ -113,7 +113,7 @@ async function recoverAdmin(
   node: string,
   nodes: readonly string[],
 ): Promise<CqlMember> {
-  const login = { username: 'admin', password: await secretOf(reach, adminPassword) };
+  const login = { username: 'admin', password: await readSecret(reach, adminPassword) };
   await importAdmin(reach, nodes);
   await waitForLogin(reach, node, login);
   return loginAs(reach, node, login);

@@ -1,7 +1,7 @@
-import { reasonOf, tlsRoute } from '@moult/member-probe/internal';
+import { reasonOf, resolveTlsRoute } from '@moult/member-probe/internal';
 import type { Answer, KvTarget, Workload, WorkloadConnection } from '@moult/service';
 import { z } from 'zod';
-import { memberOf, namerOf, port } from '../client/connect.js';
+import { memberOf, createNodeNamer, port } from '../client/connect.js';
 import { readIdentity, readSettings, versionOf } from '../client/facts.js';
 import { anyRow, CqlMember, levels, literal } from '../client/member.js';
 import { codes, hasCode } from '../client/refusal.js';
@@ -33,7 +33,7 @@ function target(node: string, connection: WorkloadConnection): KvTarget {
   const { username = '', password = '' } = application.credentials;
   const member = new CqlMember({
     node,
-    route: () => tlsRoute(connection, { node, port }, () => application.dial(node, port)),
+    route: () => resolveTlsRoute(connection, { node, port }, () => application.dial(node, port)),
     login: () => Promise.resolve({ username, password }),
   });
   return {
@@ -60,7 +60,7 @@ async function scanRanges(
   node: string,
   connection: WorkloadConnection,
 ): Promise<ReadonlyMap<string, string>> {
-  const [member, nameOf] = [memberOf(connection, node, 'admin'), await namerOf(connection)];
+  const [member, nameOf] = [memberOf(connection, node, 'admin'), await createNodeNamer(connection)];
   if ((await readSettings(member)).get('dynamic_snitch') !== 'false')
     throw new Error('with dynamic_snitch, another replica may answer in its place');
   const { entries, keyspaces } = await readRing(member, await readIdentity(member, nameOf), nameOf);
@@ -106,7 +106,7 @@ export const workload: Workload = {
     let version: string | undefined;
     const sample = async (signal: AbortSignal): Promise<string> => {
       const member = memberOf(connection, node);
-      const { release } = await readIdentity(member, await namerOf(connection), { signal });
+      const { release } = await readIdentity(member, await createNodeNamer(connection), { signal });
       return (version ??= versionOf(release, await readSettings(member, { signal })));
     };
     return {
@@ -125,7 +125,7 @@ export const workload: Workload = {
   },
   identify: async (node, connection, limits) => {
     const member = memberOf(connection, node);
-    const identity = await readIdentity(member, await namerOf(connection), limits);
+    const identity = await readIdentity(member, await createNodeNamer(connection), limits);
     return {
       nodeId: memberId(identity),
       version: versionOf(identity.release, await readSettings(member, limits)),

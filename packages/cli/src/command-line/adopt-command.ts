@@ -76,9 +76,9 @@ export function adoptCommand(
     .description('check an existing cluster and record it for upgrades, without changing it');
   for (const option of options) command.addOption(option);
   command.addHelpText('after', exampleText('moult', 'adopt', 'orders --tag Role=orders'));
-  withConfigFlags(command, adoptedSettings).action(async (name: string, typed: AdoptOptions) => {
+  withConfigFlags(command, adoptedSettings).action(async (name: string, flags: AdoptOptions) => {
     // The command's implementation is loaded on demand, to keep `--help` fast.
     const { runAdoptCommand: adoptWork } = await import('./run-adopt-command.js');
-    ended(await adoptWork(name, { ...invocation, options: typed }));
+    ended(await adoptWork(name, { ...invocation, options: flags }));
   });
 }

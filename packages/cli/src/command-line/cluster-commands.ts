@@ -170,7 +170,7 @@ export interface MoultInvocation {
 }
 
 /** Adds the commands for an adopted cluster to a Commander command. */
-export function clusterCommands(
+export function addClusterCommands(
   program: Command,
   invocation: MoultInvocation,
   ended: (code: number) => void,
@@ -186,14 +186,14 @@ export function clusterCommands(
     );
     if (operands !== undefined) command.argument(operands.are, operands.says);
     command.action(async (cluster: string) => {
-      const typed: Readonly<Record<string, unknown>> = command.opts();
+      const flags: Readonly<Record<string, unknown>> = command.opts();
       // The command's implementation is loaded on demand, to keep `--help` fast.
       const { runClusterCommand: clusterWork } = await import('./run-cluster-command.js');
       ended(
         await clusterWork(name, {
           cluster,
           operands: command.args.slice(1),
-          options: typed,
+          options: flags,
           ...invocation,
         }),
       );
@@ -202,7 +202,7 @@ export function clusterCommands(
 }
 
 /** Adds `moult image check`, an alias of `moult cluster check-image`. */
-export function imageCheckCommand(
+export function addImageCheckCommand(
   program: Command,
   invocation: MoultInvocation,
   ended: (code: number) => void,
@@ -213,10 +213,10 @@ export function imageCheckCommand(
     .requiredOption('--cluster <name>', 'name of the adopted cluster');
   for (const option of [unusedYesOption, ...resultAndEvents]) command.addOption(option);
   withConfigFlags(command, adoptedSettings).action(
-    async (wanted: string, typed: Readonly<Record<string, unknown>> & { readonly cluster: string }) => {
+    async (wanted: string, flags: Readonly<Record<string, unknown>> & { readonly cluster: string }) => {
       const { runClusterCommand: clusterWork } = await import('./run-cluster-command.js');
-      const options = { ...typed, image: wanted };
-      ended(await clusterWork('check-image', { cluster: typed.cluster, options, ...invocation }));
+      const options = { ...flags, image: wanted };
+      ended(await clusterWork('check-image', { cluster: flags.cluster, options, ...invocation }));
     },
   );
 }

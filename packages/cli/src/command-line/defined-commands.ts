@@ -112,7 +112,7 @@ const commands: readonly NamedCommand<DefinedCommandName>[] = [
 ];
 
 /** Adds the commands for the clusters of `moult.config.ts`. */
-export function definedCommands(
+export function addDefinedCommands(
   top: Command,
   invocation: MoultInvocation,
   ended: (code: number) => void,
@@ -131,9 +131,9 @@ export function definedCommands(
       .action(async (environment: string) => {
         // The command's implementation is loaded on demand, to keep `--help` fast.
         const { runDefinedCommand } = await import('./run-defined-command.js');
-        const typed: Readonly<Record<string, unknown>> = command.opts();
+        const flags: Readonly<Record<string, unknown>> = command.opts();
         ended(
-          await runDefinedCommand(name, { ...invocation, options: typed }, [
+          await runDefinedCommand(name, { ...invocation, options: flags }, [
             environment,
             ...command.args.slice(1),
           ]),

@@ -1,2 +1,2 @@
 export type { ReleaseToLoad } from './release-program.js';
-export { setupProgram } from './setup-program.js';
+export { runSetupProgram } from './setup-program.js';

@@ -14,7 +14,7 @@ import { eventBody } from './json-output.js';
 import { moultProgram } from './moult-program.js';
 import { eventsOption, resultOption } from './output-options.js';
 import { runProgram } from './run-program.js';
-import { setupProgram } from './setup-program.js';
+import { runSetupProgram } from './setup-program.js';
 
 let folder: string;
 
@@ -119,7 +119,7 @@ test('service check names the description that it validated', async () => {
 
 test('the events of a failed command end with its result', async () => {
   const output = await captureOutput(() =>
-    setupProgram(['create', '--region', '', '--events', '--json'], {}),
+    runSetupProgram(['create', '--region', '', '--events', '--json'], {}),
   );
   expect(eventsOf(output)).toMatchObject([
     { type: 'started', command: 'create' },

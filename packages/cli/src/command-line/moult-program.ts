@@ -2,10 +2,10 @@ import { Command } from 'commander';
 import type { ServiceDefinition } from '@moult/service';
 import { listServices } from './services.js';
 import { adoptCommand } from './adopt-command.js';
-import { clusterCommands, imageCheckCommand, type MoultInvocation } from './cluster-commands.js';
-import { definedCommands } from './defined-commands.js';
+import { addClusterCommands, addImageCheckCommand, type MoultInvocation } from './cluster-commands.js';
+import { addDefinedCommands } from './defined-commands.js';
 import { exampleText } from './examples.js';
-import { projectCommands } from './project-commands.js';
+import { addProjectCommands } from './project-commands.js';
 import { reportCommands } from './report-commands.js';
 import { runProgram } from './run-program.js';
 import { addServiceCommands } from './service-commands.js';
@@ -21,45 +21,45 @@ export async function moultProgram(
   definitions: readonly ServiceDefinition[] = [],
 ): Promise<number> {
   process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true';
-  const typed = { args, environment: given, services: listServices(process.cwd(), definitions) };
+  const flags = { args, environment: given, services: listServices(process.cwd(), definitions) };
   if (!args.includes('image'))
-    return runProgram((ended) => buildMoultCommand(typed, ended), args, undefined, given);
+    return runProgram((ended) => buildMoultCommand(flags, ended), args, undefined, given);
   // The image builder is slow to load, and other commands do not need it.
   const { withImageCommands } = await import('./image-commands.js');
   return withImageCommands(given, (addTo, interrupt) =>
-    runProgram((ended) => buildMoultCommand(typed, ended, addTo), args, interrupt, given),
+    runProgram((ended) => buildMoultCommand(flags, ended, addTo), args, interrupt, given),
   );
 }
 
 /** Builds the `moult` command tree. Without `addImageCommands`, the `image` group lacks the image builder's subcommands. */
 function buildMoultCommand(
-  typed: MoultInvocation,
+  flags: MoultInvocation,
   ended: (code: number) => void,
   addImageCommands: (image: Command) => void = () => undefined,
 ): Command {
   const top = new Command('moult').description(
     'replaces the machines of a cluster one at a time; its data stays',
   );
-  projectCommands(top, typed, ended);
-  definedCommands(top, typed, ended);
+  addProjectCommands(top, flags, ended);
+  addDefinedCommands(top, flags, ended);
   const image = top
     .command('image')
     .description('build, test, list and remove machine images')
     .addHelpText('after', exampleText('moult', 'image', 'prune --dry-run'))
     .exitOverride();
   addImageCommands(image);
-  imageCheckCommand(image, typed, ended);
+  addImageCheckCommand(image, flags, ended);
   const report = top
     .command('report')
     .description('show and compare reports of rehearsals and upgrades')
     .addHelpText('after', exampleText('moult', 'report', 'open report.json'))
     .exitOverride();
   reportCommands(report, ended);
-  adoptCommand(top, typed, ended);
-  addServiceCommands(top, typed, ended);
-  addSnapshotCommands(top, typed, ended);
+  adoptCommand(top, flags, ended);
+  addServiceCommands(top, flags, ended);
+  addSnapshotCommands(top, flags, ended);
   const cluster = top.command('cluster').description('upgrade an adopted cluster').exitOverride();
-  clusterCommands(cluster, typed, ended);
+  addClusterCommands(cluster, flags, ended);
   for (const sub of [...image.commands, ...report.commands, ...cluster.commands]) sub.exitOverride();
   return top;
 }

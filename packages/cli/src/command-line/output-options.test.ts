@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { listCommands, type Program } from '../testing/list-commands.js';
 import { moultProgram } from './moult-program.js';
 import { releaseProgram, type ReleaseToLoad } from './release-program.js';
-import { setupProgram } from './setup-program.js';
+import { runSetupProgram } from './setup-program.js';
 
 const release = {
   name: 'infra-v1',
@@ -24,7 +24,7 @@ test.each<[string, Program, readonly string[], readonly string[]]>([
     ['connect'],
     ['create', 'upgrade', 'rollback', 'replace', 'resume', 'abort', 'backup', 'restore', 'destroy'],
   ],
-  ['infra-setup', (args) => setupProgram(args, {}), [], ['create']],
+  ['infra-setup', (args) => runSetupProgram(args, {}), [], ['create']],
 ])(
   'every command of %s with a result has --json, and the long ones have --events',
   async (_, program, noResult, long) => {

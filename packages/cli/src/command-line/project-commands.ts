@@ -8,7 +8,7 @@ import { unusedYesOption } from './yes-option.js';
 type Options = Readonly<Record<string, unknown>>;
 
 /** Adds the commands that work on `moult.config.ts` as a whole. Their implementation is loaded on demand, to keep `--help` fast. */
-export function projectCommands(
+export function addProjectCommands(
   top: Command,
   invocation: MoultInvocation,
   ended: (code: number) => void,

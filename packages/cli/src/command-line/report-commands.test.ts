@@ -61,7 +61,9 @@ beforeAll(async () => {
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
 /** Runs a report command, and returns its output and exit code. */
-async function typed(...args: readonly string[]): Promise<{ readonly code: number | null; said: string }> {
+async function runCommand(
+  ...args: readonly string[]
+): Promise<{ readonly code: number | null; said: string }> {
   let [code, said]: [number | null, string] = [null, ''];
   const program = new Command('report').exitOverride();
   reportCommands(
@@ -75,19 +77,19 @@ async function typed(...args: readonly string[]): Promise<{ readonly code: numbe
 
 test('open writes the page beside the report and prints its path', async () => {
   const page = join(folder, 'a.html');
-  expect(await typed('open', a, '--no-browser')).toEqual({ code: 0, said: `${page}\n` });
+  expect(await runCommand('open', a, '--no-browser')).toEqual({ code: 0, said: `${page}\n` });
   expect(await readFile(page, 'utf8')).toContain('prod');
 });
 
 test('diff of a report with itself finds no differences and exits with 0', async () => {
-  const { code, said } = await typed('diff', a, a);
+  const { code, said } = await runCommand('diff', a, a);
   expect(code).toBe(0);
   expect(said).toMatch(/= cloud +aws us-east-1/);
 });
 
 test('diff lists the differences, exits with 2, and writes the page to the given path', async () => {
   const page = join(folder, 'diff.html');
-  const { code, said } = await typed('diff', a, b, '--html', page);
+  const { code, said } = await runCommand('diff', a, b, '--html', page);
   expect(code).toBe(2);
   expect(said).toMatch(/v2.*v3/);
   expect(await readFile(page, 'utf8')).toContain('v3');
@@ -95,11 +97,11 @@ test('diff lists the differences, exits with 2, and writes the page to the given
 
 test('a file that is not a report is refused by name', async () => {
   const nothing = join(folder, 'nothing.json');
-  await expect(typed('open', nothing, '--no-browser')).rejects.toThrow(`${nothing} cannot be read`);
+  await expect(runCommand('open', nothing, '--no-browser')).rejects.toThrow(`${nothing} cannot be read`);
   const empty = join(folder, 'empty.json');
   await writeFile(empty, '{}');
-  await expect(typed('diff', a, empty)).rejects.toThrow(CommandFailed);
-  await expect(typed('diff', a, empty)).rejects.toThrow(`${empty} is not a report: `);
+  await expect(runCommand('diff', a, empty)).rejects.toThrow(CommandFailed);
+  await expect(runCommand('diff', a, empty)).rejects.toThrow(`${empty} is not a report: `);
 });
 
 test('with --json, the differences are data, and the text moves to standard error', async () => {

@@ -15,9 +15,9 @@ export function reportCommands(
     .description('convert a report to HTML, and open it in a browser')
     .option('--no-browser', 'only write the HTML file, and print its path')
     .addOption(resultOption)
-    .action(async (path: string, typed: { browser: boolean }) => {
+    .action(async (path: string, flags: { browser: boolean }) => {
       const { openReport } = await work();
-      ended(await openReport(path, typed, print));
+      ended(await openReport(path, flags, print));
     });
   program
     .command('diff <a> <b>')
@@ -26,8 +26,8 @@ export function reportCommands(
     )
     .option('--html <file>', 'also write the comparison as HTML')
     .addOption(resultOption)
-    .action(async (a: string, b: string, typed: { html?: string }) => {
+    .action(async (a: string, b: string, flags: { html?: string }) => {
       const { compareReports } = await work();
-      ended(await compareReports([a, b], typed, print));
+      ended(await compareReports([a, b], flags, print));
     });
 }

@@ -3,7 +3,7 @@ import type { InstanceSelection } from '@moult/aws/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import {
   adopt,
-  adoptableService,
+  loadAdoptableService,
   checkBeforeMove,
   confirmer,
   type Terminal,
@@ -16,7 +16,7 @@ import {
   moveRootData,
   surveyCluster,
   readTerraformState,
-  type TerraformSeen,
+  type TerraformInstances,
 } from '@moult/operator/internal';
 import { recordResult } from '@moult/operator/internal/errors';
 import type { AdoptOptions } from './adopt-command.js';
@@ -37,13 +37,13 @@ export async function runAdoptCommand(
   { options, args, environment, services }: AdoptInvocation,
 ): Promise<ExitCode> {
   // Refuses an unsuitable service before the first AWS call.
-  if (options.service !== undefined) await adoptableService(services, options.service);
+  if (options.service !== undefined) await loadAdoptableService(services, options.service);
   const meant = instanceSelection(options);
   const files = fileOptions(options);
-  const state = await stateIn(options.terraformState);
+  const state = await readTerraformStateFile(options.terraformState);
   const given = { ...options } as Readonly<Record<string, unknown>>;
-  const typed = hintsFor(name, { options: given, args, environment });
-  return withAccount({ options: given, typed, environment, services }, async (account) => {
+  const hints = hintsFor(name, { options: given, args, environment });
+  return withAccount({ options: given, hints, environment, services }, async (account) => {
     const terminal = terminalOf(account.interrupts.first);
     const ask = terminal.answers ? interactivePrompt(terminal) : null;
     const asked = {
@@ -57,7 +57,7 @@ export async function runAdoptCommand(
         confirmKeys: ask === null ? null : confirmKeys(account, ask),
       },
     } as const;
-    const confirm = confirmer({ yes: options.yes === true, next: `${typed.again} --yes` }, terminal);
+    const confirm = confirmer({ yes: options.yes === true, next: `${hints.again} --yes` }, terminal);
     const adoption = { name, terraform: options.terraform ?? null, state, ask };
     let { terraform } = adoption;
     if (options.moveData === true) {
@@ -153,7 +153,7 @@ export function fileOptions({
   return { files: yesMissingFiles === true ? 'given' : unlessGiven, carry: [...new Set(paths)] };
 }
 
-async function stateIn(path: string | undefined): Promise<TerraformSeen | null> {
+async function readTerraformStateFile(path: string | undefined): Promise<TerraformInstances | null> {
   if (path === undefined) return null;
   try {
     return readTerraformState(await readTextFile(path, longestState));

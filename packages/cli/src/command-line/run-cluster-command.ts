@@ -1,5 +1,5 @@
 import {
-  journal,
+  printJournal,
   printJson,
   type Account,
   withAccount,
@@ -10,7 +10,7 @@ import {
   connectAdopted,
   finalizeCluster,
   terminalOf,
-  adoptedCluster,
+  readAdoptedCluster,
   planCluster,
   refuseUnrehearsedUpgrade,
   releaseAdopted,
@@ -18,10 +18,10 @@ import {
   switchOverAdopted,
   upgradeCluster,
   controlRun,
-  clusterStatus,
-  imageFor,
+  printClusterStatus,
+  chooseAdoptedImage,
   policyToPrint,
-  policyFor,
+  buildAdoptedPolicy,
   type AdoptedCluster,
   withDefinedChecks,
   withSavedRoute,
@@ -93,14 +93,14 @@ const control = (kind: 'abort' | 'pause' | 'resume'): Does =>
 const createResultPrinter = ({ json }: Options): ((data: unknown) => void) =>
   json === true ? printJson : () => undefined;
 
-const createPrompt = ({ typed, interrupts }: Account, { yes }: Options): ReturnType<typeof confirmer> =>
-  confirmer({ yes: yes === true, next: `${typed.again} --yes` }, terminalOf(interrupts.first));
+const createPrompt = ({ hints, interrupts }: Account, { yes }: Options): ReturnType<typeof confirmer> =>
+  confirmer({ yes: yes === true, next: `${hints.again} --yes` }, terminalOf(interrupts.first));
 
 /** The implementation of each command. */
 const adoptedWorks: Readonly<Record<ClusterCommandName, Does>> = {
   'check-image': async (account, cluster, { image, snapshot }) => {
     if (image === undefined) throw CommandFailed.of('invalid-input', 1, 'The option --image is required.');
-    return checkImage(account, cluster, await imageFor(account, cluster, image), snapshot);
+    return checkImage(account, cluster, await chooseAdoptedImage(account, cluster, image), snapshot);
   },
   plan: managed((cluster, options) => planCluster(cluster, createResultPrinter(options))),
   upgrade: (account, cluster, options) =>
@@ -135,15 +135,18 @@ const adoptedWorks: Readonly<Record<ClusterCommandName, Does>> = {
     withProcessStreams(words, options, (command, streams) =>
       runOnNode(createAdoptedAccess({ account, cluster }), node, command, streams),
     ),
-  status: managed((cluster, options) => clusterStatus(cluster, createResultPrinter(options))),
+  status: managed((cluster, options) => printClusterStatus(cluster, createResultPrinter(options))),
   pause: control('pause'),
   resume: control('resume'),
   abort: control('abort'),
-  journal: (account, cluster, options) => journal(account, runRecordsOf(account, cluster), options),
+  journal: (account, cluster, options) => printJournal(account, runRecordsOf(account, cluster), options),
   policy: async (account, cluster, { checkImage: isChecked, part: text }) => {
     const part = parseCount('--part', text);
     printJson(
-      policyToPrint(await policyFor(account, cluster, isChecked === true ? 'checked' : 'unchecked'), part),
+      policyToPrint(
+        await buildAdoptedPolicy(account, cluster, isChecked === true ? 'checked' : 'unchecked'),
+        part,
+      ),
     );
     return 0;
   },
@@ -156,11 +159,11 @@ export function runClusterCommand(
   command: ClusterCommandName,
   { cluster, options, operands = [], args, environment, services }: ClusterInvocation,
 ): Promise<number> {
-  const typed = hintsFor(cluster, { options, args, environment });
+  const hints = hintsFor(cluster, { options, args, environment });
   return withAccount(
-    { options, typed, environment, services, ...findStartTraits(command) },
+    { options, hints, environment, services, ...findStartTraits(command) },
     async (account) => {
-      const record = await adoptedCluster(account, cluster);
+      const record = await readAdoptedCluster(account, cluster);
       const routed = await withSavedRoute(account, cluster);
       const checked = await withDefinedChecks(routed, cluster, process.cwd()).catch((error: unknown) => {
         // An invalid moult.config.ts fails only `plan` and `upgrade`, so that it cannot block a rollback. A run that is resumed without its

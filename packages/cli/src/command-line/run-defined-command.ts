@@ -2,10 +2,10 @@ import { commandEnvironment } from '@moult/aws/internal';
 import {
   confirmer,
   type DefinedCluster,
-  definedCluster,
+  resolveDefinedCluster,
   type DefinedInvocation,
   loadClusters,
-  locatedCluster,
+  locateCluster,
   rehearseAdopted,
   selectCluster,
   selectClusters,
@@ -197,7 +197,7 @@ export async function runDefinedCommand(
       name: written.name,
       environment,
       load: (scope) =>
-        (scope === 'whole' ? definedCluster : locatedCluster)(invocation, written, environment),
+        (scope === 'whole' ? resolveDefinedCluster : locateCluster)(invocation, written, environment),
       openFrontend: processFrontend,
       confirm: (question, { next, signal }) =>
         confirmer({ yes: options.yes === true, next }, terminalOf(signal))(question),

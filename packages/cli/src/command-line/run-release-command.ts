@@ -1,7 +1,7 @@
 import { commandEnvironment } from '@moult/aws/internal';
 import {
   abandonRestore,
-  access,
+  manageAccess,
   type AccessOptions,
   accessRequest,
   type ClusterSession,
@@ -11,11 +11,11 @@ import {
   create,
   destroy,
   type Invocation,
-  journal,
+  printJournal,
   type JournalOptions,
-  outputs,
+  printOutputs,
   plan,
-  policy,
+  printPolicy,
   preflight,
   printJson,
   readPolicyFile,
@@ -73,8 +73,8 @@ interface Keeping {
 /** A command's implementation. It returns Moult's exit code, or that of a program that it ran. */
 type Work = (invocation: Invocation) => Promise<number>;
 
-/** A command's implementation that receives a session or its options (`Where`) and the parsed command-line options (`Typed`). */
-type WorkIn<Where, Typed> = (where: Where, hints: Typed) => Promise<ExitCode>;
+/** A command's implementation that receives a session or its options (`Where`) and the parsed command-line options (`Flags`). */
+type WorkIn<Where, Flags> = (where: Where, hints: Flags) => Promise<ExitCode>;
 
 /** Prints a command's result if `--json` is given, and otherwise records it for `--events`. */
 const createResultPrinter = ({ json }: Json): ((data: unknown) => void) =>
@@ -93,32 +93,32 @@ const rolling = (
 });
 
 /** A command that runs in a session on the configured environment. */
-function onSession<Typed>(work: WorkIn<ClusterSession, Typed>): Work {
-  return (invocation) => withSession(invocation, (session) => work(session, invocation.options as Typed));
+function onSession<Flags>(work: WorkIn<ClusterSession, Flags>): Work {
+  return (invocation) => withSession(invocation, (session) => work(session, invocation.options as Flags));
 }
 
 /**
  * Wraps a command that creates its own throwaway environment, or needs no environment. `fixed` supplies settings that the user need not
  * give.
  */
-function onSessionOptions<Typed>(
+function onSessionOptions<Flags>(
   fixed: Readonly<Partial<Config>>,
-  work: WorkIn<SessionOptions, Typed>,
+  work: WorkIn<SessionOptions, Flags>,
 ): Work {
   return (invocation) =>
-    withSessionOptions({ ...invocation, fixed }, (parts) => work(parts, invocation.options as Typed));
+    withSessionOptions({ ...invocation, fixed }, (parts) => work(parts, invocation.options as Flags));
 }
 
 const controlling = (kind: 'abort' | 'pause' | 'resume'): Work =>
   onSession(
     (
       session,
-      typed: Because & Rolling & { format?: readonly string[]; deadline?: Readonly<Record<string, number>> },
+      flags: Because & Rolling & { format?: readonly string[]; deadline?: Readonly<Record<string, number>> },
     ) =>
       control(
-        rolling(session, typed),
-        { kind, because: typed.because, deadlinesMs: typed.deadline },
-        { format: typed.format },
+        rolling(session, flags),
+        { kind, because: flags.because, deadlinesMs: flags.deadline },
+        { format: flags.format },
       ),
   );
 
@@ -140,8 +140,8 @@ const connecting: Work = ({ operands = [], ...invocation }) =>
   );
 
 /** Creates a command's confirmation prompt. Without a terminal, the prompt fails and suggests repeating the command with `--yes`. */
-const promptOf = ({ typed, interrupts }: ClusterSession, yes: Flag): ReturnType<typeof confirmer> =>
-  confirmer({ yes: yes === true, next: `${typed.again} --yes` }, terminalOf(interrupts.first));
+const promptOf = ({ hints, interrupts }: ClusterSession, yes: Flag): ReturnType<typeof confirmer> =>
+  confirmer({ yes: yes === true, next: `${hints.again} --yes` }, terminalOf(interrupts.first));
 
 const backingUp: Work = ({ operands = [], ...invocation }) =>
   onSession(
@@ -171,36 +171,36 @@ const restoring: Work = ({ operands: [id] = [], ...invocation }) =>
 
 /** The implementation of each command. */
 const works: Readonly<Record<ReleaseCommandName, Work>> = {
-  preflight: onSessionOptions({}, (parts, typed: Json) => preflight(parts, createResultPrinter(typed))),
-  create: onSession((session, typed: Json) => create(session, createResultPrinter(typed))),
-  plan: onSession((session, typed: Accepting & Json) =>
+  preflight: onSessionOptions({}, (parts, flags: Json) => preflight(parts, createResultPrinter(flags))),
+  create: onSession((session, flags: Json) => create(session, createResultPrinter(flags))),
+  plan: onSession((session, flags: Accepting & Json) =>
     plan(
-      { ...session, acceptedLosses: typed.acceptLoss, acceptedDowntime: typed.acceptDowntime },
-      createResultPrinter(typed),
+      { ...session, acceptedLosses: flags.acceptLoss, acceptedDowntime: flags.acceptDowntime },
+      createResultPrinter(flags),
     ),
   ),
-  upgrade: onSession((session, typed: Rolling & { backup: boolean }) =>
-    upgradeWithBackup({ ...rolling(session, typed), backup: typed.backup ? undefined : false }),
+  upgrade: onSession((session, flags: Rolling & { backup: boolean }) =>
+    upgradeWithBackup({ ...rolling(session, flags), backup: flags.backup ? undefined : false }),
   ),
-  rollback: onSession((session, typed: Rolling & { yes: Flag; previousRelease: Flag }) => {
-    const to = typed.previousRelease === true ? 'previous-release' : 'previous-image';
-    const next = session.typed.other(
+  rollback: onSession((session, flags: Rolling & { yes: Flag; previousRelease: Flag }) => {
+    const to = flags.previousRelease === true ? 'previous-release' : 'previous-image';
+    const next = session.hints.other(
       'rollback',
       to === 'previous-release' ? '--previous-release --yes' : '--yes',
     );
-    const confirm = confirmer({ yes: typed.yes === true, next }, terminalOf(session.interrupts.first));
-    return rollback(rolling(session, typed), confirm, to);
+    const confirm = confirmer({ yes: flags.yes === true, next }, terminalOf(session.interrupts.first));
+    return rollback(rolling(session, flags), confirm, to);
   }),
   replace: ({ operands: nodes = [], ...invocation }) =>
     withSession(invocation, (session) => {
-      const typed = invocation.options as unknown as Rolling & Record<'rebuild' | 'yes', Flag>;
-      const next = `${session.typed.again} --yes`;
-      const confirm = confirmer({ yes: typed.yes === true, next }, terminalOf(session.interrupts.first));
-      return replace(rolling(session, typed), { nodes, rebuild: typed.rebuild === true }, confirm);
+      const flags = invocation.options as unknown as Rolling & Record<'rebuild' | 'yes', Flag>;
+      const next = `${session.hints.again} --yes`;
+      const confirm = confirmer({ yes: flags.yes === true, next }, terminalOf(session.interrupts.first));
+      return replace(rolling(session, flags), { nodes, rebuild: flags.rebuild === true }, confirm);
     }),
   'renew-certificates': onSession(
-    (session, typed: Rolling & Parameters<typeof selectRenewalMode>[0] & { removeAgents?: string[] }) =>
-      renewCertificates(rolling(session, typed), selectRenewalMode(typed), typed.removeAgents),
+    (session, flags: Rolling & Parameters<typeof selectRenewalMode>[0] & { removeAgents?: string[] }) =>
+      renewCertificates(rolling(session, flags), selectRenewalMode(flags), flags.removeAgents),
   ),
   access: async (invocation) => {
     const { json, yes, ...options } = invocation.options as unknown as AccessOptions & Json & { yes: Flag };
@@ -209,22 +209,22 @@ const works: Readonly<Record<ReleaseCommandName, Work>> = {
       policy: await readPolicyFile(options.policy),
     });
     return withSession(invocation, (session) => {
-      const next = `${session.typed.again} --yes`;
+      const next = `${session.hints.again} --yes`;
       const confirm = confirmer({ yes: yes === true, next }, terminalOf(session.interrupts.first));
-      return access(session, request, { confirm, answer: json === true ? printJson : undefined });
+      return manageAccess(session, request, { confirm, answer: json === true ? printJson : undefined });
     });
   },
   backup: backingUp,
   restore: restoring,
   connect: connecting,
-  outputs: onSession((session, typed: Json) => outputs(session, createResultPrinter(typed))),
-  status: onSession((session, typed: Json) => status(session, createResultPrinter(typed))),
+  outputs: onSession((session, flags: Json) => printOutputs(session, createResultPrinter(flags))),
+  status: onSession((session, flags: Json) => status(session, createResultPrinter(flags))),
   pause: controlling('pause'),
   resume: controlling('resume'),
   abort: controlling('abort'),
-  journal: onSession((session, typed: JournalOptions) => journal(session, recordsOf(session), typed)),
+  journal: onSession((session, flags: JournalOptions) => printJournal(session, recordsOf(session), flags)),
   destroy: onSession((session, { yes, deleteData }: { yes: Flag; deleteData: Flag }) => {
-    const next = session.typed.other('destroy', deleteData === true ? '--yes --delete-data' : '--yes');
+    const next = session.hints.other('destroy', deleteData === true ? '--yes --delete-data' : '--yes');
     const confirm = confirmer({ yes: yes === true, next }, terminalOf(session.interrupts.first));
     return destroy(session, { deleteData: deleteData === true, confirm });
   }),
@@ -240,7 +240,7 @@ const works: Readonly<Record<ReleaseCommandName, Work>> = {
   policy: async (invocation) => {
     const { account, part } = invocation.options as { account?: string; part?: string };
     const request = { ...(account === undefined ? {} : { account }), part: parseCount('--part', part) };
-    return onSessionOptions({}, (parts) => policy(parts, { ...request, answer: printJson }))(invocation);
+    return onSessionOptions({}, (parts) => printPolicy(parts, { ...request, answer: printJson }))(invocation);
   },
 };
 

@@ -57,8 +57,8 @@ export async function checkDescription(
   const service = describedService(loaded, (trace) => traces.set(trace.node, trace));
   const services = [{ name, load: () => Promise.resolve(service) }];
   const given = { ...options };
-  const typed = hintsFor(name, { options: given, args, environment });
-  return withAccount({ options: given, typed, environment, services }, async (account) => {
+  const hints = hintsFor(name, { options: given, args, environment });
+  return withAccount({ options: given, hints, environment, services }, async (account) => {
     const login = { user: options.user ?? null, reachedAt: options.reachedAt, confirmKeys: null };
     const survey = await surveyCluster(account, {
       meant,

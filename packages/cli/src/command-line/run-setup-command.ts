@@ -1,6 +1,6 @@
 import { commandEnvironment, variable } from '@moult/aws/internal';
 import { boundarySchema } from '@moult/cluster-stack/internal';
-import { setup, accessFrom, onSignals, say } from '@moult/operator/internal';
+import { setUpAccount, accessFrom, onSignals, say } from '@moult/operator/internal';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { cleanValue } from '@moult/service/internal';
 
@@ -12,15 +12,20 @@ export interface SetupOptions {
 }
 
 /** Runs `infra-setup create` and returns its exit code. */
-export async function runSetupCommand(typed: SetupOptions, given: NodeJS.ProcessEnv): Promise<ExitCode> {
+export async function runSetupCommand(
+  commandSession: SetupOptions,
+  given: NodeJS.ProcessEnv,
+): Promise<ExitCode> {
   const environment = commandEnvironment(given);
-  const [region, stateBucket, boundary] = [typed.region, typed.stateBucket, typed.permissionsBoundary].map(
-    (value) => cleanValue(value ?? '') || undefined,
-  );
+  const [region, stateBucket, boundary] = [
+    commandSession.region,
+    commandSession.stateBucket,
+    commandSession.permissionsBoundary,
+  ].map((value) => cleanValue(value ?? '') || undefined);
   if (region === undefined)
     throw CommandFailed.of('invalid-input', 1, 'region is not set: give --region or AWS_REGION.');
   using interrupts = onSignals(say);
-  return await setup({
+  return await setUpAccount({
     cloud: accessFrom(environment, region),
     region,
     ...(stateBucket === undefined ? {} : { stateBucket }),

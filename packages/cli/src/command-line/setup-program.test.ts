@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { setupProgram } from './setup-program.js';
+import { runSetupProgram } from './setup-program.js';
 
 afterEach(() => {
   vi.restoreAllMocks();
@@ -12,6 +12,6 @@ test.each(['', '\r', '""'])('the region %j counts as missing, and no request is 
   // A closed port, so that no request can leave this machine if the region check fails.
   vi.stubEnv('AWS_ENDPOINT_URL', 'http://127.0.0.1:9');
   vi.stubEnv('AWS_REGION', region);
-  expect(await setupProgram(['create'])).toBe(1);
+  expect(await runSetupProgram(['create'])).toBe(1);
   expect(lines).toEqual(['region is not set: give --region or AWS_REGION.\n', 'reason: invalid-input\n']);
 });

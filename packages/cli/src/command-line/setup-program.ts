@@ -5,7 +5,7 @@ import { eventsOption, resultOption } from './output-options.js';
 import { unusedYesOption } from './yes-option.js';
 
 /** Runs the command line for an account's one-time setup. Returns the exit code. */
-export async function setupProgram(
+export async function runSetupProgram(
   args: readonly string[],
   given: NodeJS.ProcessEnv = process.env,
 ): Promise<number> {
@@ -33,10 +33,10 @@ export async function setupProgram(
       .addOption(unusedYesOption)
       .addOption(resultOption)
       .addOption(eventsOption)
-      .action(async (typed: SetupOptions) => {
+      .action(async (commandSession: SetupOptions) => {
         // The command's implementation is loaded on demand, to keep `--help` fast.
         const { runSetupCommand } = await import('./run-setup-command.js');
-        ended(await runSetupCommand(typed, given));
+        ended(await runSetupCommand(commandSession, given));
       });
     return top;
   }, args);

@@ -24,8 +24,8 @@ export function addSnapshotCommands(
     async (file: string, options: Readonly<Record<string, unknown>> & { readonly out: string }) => {
       // The command's implementation is loaded on demand, to keep `--help` fast.
       const { decryptSnapshot, hintsFor } = await import('@moult/operator/internal');
-      const typed = hintsFor('CLUSTER', { ...invocation, options });
-      ended(await decryptSnapshot({ ...invocation, options, typed }, { file, out: options.out }));
+      const hints = hintsFor('CLUSTER', { ...invocation, options });
+      ended(await decryptSnapshot({ ...invocation, options, hints }, { file, out: options.out }));
     },
   );
 }

@@ -5,8 +5,8 @@ import { say } from '@moult/operator/internal/errors';
 import { Command } from 'commander';
 import { expect, onTestFinished, test } from 'vitest';
 import { captureOutput } from '../testing/capture-output.js';
-import { clusterCommands } from './cluster-commands.js';
-import { definedCommands } from './defined-commands.js';
+import { addClusterCommands } from './cluster-commands.js';
+import { addDefinedCommands } from './defined-commands.js';
 import { runProgram } from './run-program.js';
 
 const message = 'a message that is wider than the terminal';
@@ -31,8 +31,8 @@ test.each([
   const invocation = { args: [], environment: {}, services: [] };
   const top = new Command('moult');
   const cluster = top.command('cluster');
-  definedCommands(top, invocation, () => undefined);
-  clusterCommands(cluster, invocation, () => undefined);
+  addDefinedCommands(top, invocation, () => undefined);
+  addClusterCommands(cluster, invocation, () => undefined);
   for (const command of [...top.commands, ...cluster.commands]) command.action(() => say(message));
   const { stderr } = await captureOutput(() =>
     runProgram(() => top, line.split(' '), undefined, { MOULT_HOME, MOULT_VERBOSE }),

@@ -5,7 +5,7 @@ import { captureOutput } from '../testing/capture-output.js';
 import { listCommands, type Program } from '../testing/list-commands.js';
 import { moultProgram } from './moult-program.js';
 import { releaseProgram, type ReleaseToLoad } from './release-program.js';
-import { setupProgram } from './setup-program.js';
+import { runSetupProgram } from './setup-program.js';
 
 afterEach(() => void vi.restoreAllMocks());
 
@@ -22,7 +22,7 @@ const readOnly = 'connect diff journal list logs open outputs plan policy prefli
 test.each<[string, Program, readonly string[]]>([
   ['moult', (args) => moultProgram(args, {}), ['service check', 'snapshot decrypt']],
   ['a release', (args) => releaseProgram(release, args, {}), []],
-  ['infra-setup', (args) => setupProgram(args, {}), []],
+  ['infra-setup', (args) => runSetupProgram(args, {}), []],
 ])('every command of %s that changes something has --yes', async (_, program, alsoReadOnly) => {
   const changing = (await listCommands(program)).filter(
     ({ name }) => !readOnly.split(' ').includes(name.replace(/.* /, '')) && !alsoReadOnly.includes(name),

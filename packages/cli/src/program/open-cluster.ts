@@ -4,9 +4,9 @@ import { commandEnvironment } from '@moult/aws/internal';
 import { terminalLine } from '@moult/image-builder/internal';
 import {
   type ClusterDefinition,
-  definedCluster,
+  resolveDefinedCluster,
   loadClusters,
-  locatedCluster,
+  locateCluster,
   selectCluster,
 } from '@moult/operator/internal';
 import { ClusterError, type ClusterIo, type OpenClusterOptions } from '@moult/operator/internal/api';
@@ -45,7 +45,7 @@ export async function openDefinedCluster(
         services: listServices(folder),
         folder,
       };
-      return (scope === 'whole' ? definedCluster : locatedCluster)(
+      return (scope === 'whole' ? resolveDefinedCluster : locateCluster)(
         invocation,
         await select(scope, name),
         environment,

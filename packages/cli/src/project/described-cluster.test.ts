@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { loadDescription } from '@moult/described-service';
-import { checkDefinition, definedCluster, imageDefinition } from '@moult/operator/internal';
+import { checkDefinition, resolveDefinedCluster, buildImageDefinition } from '@moult/operator/internal';
 import { expect, onTestFinished, test } from 'vitest';
 import { listServices } from '../command-line/services.js';
 import { init } from './init.js';
@@ -21,7 +21,7 @@ async function createProject() {
     edit: async (from: RegExp | string, to: string) =>
       writeFile(path, (await readFile(path, 'utf8')).replace(from, to)),
     define: (changes: object = {}) =>
-      definedCluster(
+      resolveDefinedCluster(
         invocation,
         checkDefinition({
           name: 'books',
@@ -34,9 +34,9 @@ async function createProject() {
   };
 }
 
-async function readImageVersion(cluster: Awaited<ReturnType<typeof definedCluster>>) {
+async function readImageVersion(cluster: Awaited<ReturnType<typeof resolveDefinedCluster>>) {
   if (cluster.images === null) throw new Error('the cluster is adopted');
-  return (await imageDefinition(cluster, cluster.images, { folder: '.', substitute: false })).definition
+  return (await buildImageDefinition(cluster, cluster.images, { folder: '.', substitute: false })).definition
     .version;
 }
 

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { definedCluster, loadClusters } from '@moult/operator/internal';
+import { resolveDefinedCluster, loadClusters } from '@moult/operator/internal';
 import { expect, onTestFinished, test } from 'vitest';
 import { builtInServices } from '../built-in.js';
 import { listServices } from '../command-line/services.js';
@@ -25,7 +25,7 @@ async function emptyFolder(): Promise<string> {
 
 async function prodOf(folder: string) {
   const [written] = await loadClusters(folder);
-  return written && definedCluster(invocation(folder), written, 'prod');
+  return written && resolveDefinedCluster(invocation(folder), written, 'prod');
 }
 
 test.each(names)(
@@ -128,7 +128,7 @@ test.each([
 test('only a service without a leader may have another size than 3 or 5', async () => {
   const folder = await emptyFolder();
   const define = (service: { name: string; version: string }, nodes: number) =>
-    definedCluster(invocation(folder), { name: 'shop', service, nodes, environments: {} }, null);
+    resolveDefinedCluster(invocation(folder), { name: 'shop', service, nodes, environments: {} }, null);
   const cassandra = { name: 'cassandra', version: '5.0.9' };
   expect((await define(cassandra, 4)).definition.nodes).toBe(4);
   await expect(define(cassandra, 49)).rejects.toThrow(/nodes: must be a whole number from 3 to 48/);
@@ -138,17 +138,17 @@ test('only a service without a leader may have another size than 3 or 5', async 
 test('etcd 3.4 is refused unless authentication is off', async () => {
   const folder = await emptyFolder();
   const cluster = { name: 'shop', service: { name: 'etcd', version: '3.4.23' }, environments: {} };
-  await expect(definedCluster(invocation(folder), cluster, null)).rejects.toThrow(
+  await expect(resolveDefinedCluster(invocation(folder), cluster, null)).rejects.toThrow(
     /authentication: must be false/,
   );
-  const open = await definedCluster(invocation(folder), { ...cluster, authentication: false }, null);
+  const open = await resolveDefinedCluster(invocation(folder), { ...cluster, authentication: false }, null);
   expect(open.definition.authentication).toBe(false);
 });
 
 test('keys that a service does not support are refused', async () => {
   const service = { name: 'etcd', version: '3.5.30', extensions: ['pgvector'], upgradeFrom: 3 };
   const cluster = { name: 'shop', service, image: { debian: 10 }, environments: {} };
-  await expect(definedCluster(invocation(await emptyFolder()), cluster, null)).rejects.toThrow(
+  await expect(resolveDefinedCluster(invocation(await emptyFolder()), cluster, null)).rejects.toThrow(
     /service.extensions: is not supported[^]*service.upgradeFrom: is not supported[^]*image.debian: must be 12 or 13/,
   );
 });

@@ -6,7 +6,7 @@ import { ignoreFolder, variable } from '@moult/aws/internal';
 import {
   checkDefinition,
   type ClusterDefinition,
-  definedCluster,
+  resolveDefinedCluster,
   type DefinedInvocation,
   loadClusters,
 } from '@moult/operator/internal';
@@ -29,7 +29,7 @@ export async function init(invocation: DefinedInvocation, service: string | unde
   const { folder } = invocation;
   const { ci }: InitOptions = invocation.options;
   const added =
-    service === undefined && ci !== undefined ? undefined : await newDefinition(invocation, service);
+    service === undefined && ci !== undefined ? undefined : await buildDefinition(invocation, service);
   const files: Readonly<Record<string, string>> = {
     ...(added === undefined ? {} : { 'moult.config.ts': configText(added, installedPackage(folder)) }),
     ...(ci === undefined ? {} : githubFiles(packageManagerOf(folder), await listEnvironments(folder, added))),
@@ -66,7 +66,7 @@ async function listEnvironments(
 }
 
 /** Builds the new cluster definition from the options, and validates it as if it had been read from `moult.config.ts`. */
-async function newDefinition(
+async function buildDefinition(
   invocation: DefinedInvocation,
   given: string | undefined,
 ): Promise<ClusterDefinition> {
@@ -88,7 +88,7 @@ async function newDefinition(
     ...(region === undefined ? {} : { region }),
     environments: { staging: {}, prod: prod ?? {} },
   });
-  await definedCluster(invocation, definition, null);
+  await resolveDefinedCluster(invocation, definition, null);
   return definition;
 }
 

@@ -1,6 +1,6 @@
 import {
   columnLines,
-  definedCluster,
+  resolveDefinedCluster,
   type DefinedInvocation,
   loadClusters,
   parseChecks,
@@ -27,7 +27,7 @@ export async function list(invocation: DefinedInvocation): Promise<ExitCode> {
   const entries: ListEntry[] = [];
   for (const written of selectClusters(await loadClusters(invocation.folder), {})) {
     for (const environment of Object.keys(written.environments)) {
-      const { definition, access, pinned, adopted, requireRehearsal } = await definedCluster(
+      const { definition, access, pinned, adopted, requireRehearsal } = await resolveDefinedCluster(
         invocation,
         written,
         environment,

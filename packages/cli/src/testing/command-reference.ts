@@ -3,10 +3,10 @@ import { sources } from '@moult/operator/internal';
 import type { ExitCode } from '@moult/service';
 import { Command } from 'commander';
 import { adoptCommand } from '../command-line/adopt-command.js';
-import { clusterCommands } from '../command-line/cluster-commands.js';
-import { definedCommands } from '../command-line/defined-commands.js';
+import { addClusterCommands } from '../command-line/cluster-commands.js';
+import { addDefinedCommands } from '../command-line/defined-commands.js';
 import { addImageCommands } from '../command-line/image-commands.js';
-import { projectCommands } from '../command-line/project-commands.js';
+import { addProjectCommands } from '../command-line/project-commands.js';
 import { releaseCommands } from '../command-line/release-commands.js';
 import { reportCommands } from '../command-line/report-commands.js';
 import { addServiceCommands } from '../command-line/service-commands.js';
@@ -59,14 +59,14 @@ export function adoptedCommandList(): string {
   const program = new Command('');
   adoptCommand(program, invocation, () => undefined);
   const cluster = new Command('cluster');
-  clusterCommands(cluster, invocation, () => undefined);
+  addClusterCommands(cluster, invocation, () => undefined);
   return listWithoutShared([...program.commands, ...cluster.commands]);
 }
 
 function definedProgram(): Command {
   const program = new Command('');
-  projectCommands(program, invocation, () => undefined);
-  definedCommands(program, invocation, () => undefined);
+  addProjectCommands(program, invocation, () => undefined);
+  addDefinedCommands(program, invocation, () => undefined);
   return program;
 }
 

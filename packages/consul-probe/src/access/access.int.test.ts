@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { httpTransport } from '@moult/member-probe';
-import { until } from '@moult/member-fixture';
+import { pollUntil } from '@moult/member-fixture';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { consulAcl } from '../client/acl.js';
 import { consulClient, type ConsulClient } from '../client/client.js';
@@ -45,7 +45,7 @@ const write = (client: ConsulClient, key: string): Promise<string> =>
 
 it('a cluster created with ACLs gets tokens for its agents, Moult and operators', async () => {
   // The ACL system becomes ready shortly after the leader election.
-  const enabled = await until('access control', () => demandToken(place, 'if-wanted').catch(() => null));
+  const enabled = await pollUntil('access control', () => demandToken(place, 'if-wanted').catch(() => null));
   expect(enabled).toEqual({ kind: 'enabled' });
   expect(await demandToken(place, 'now')).toEqual({ kind: 'unchanged' });
   const own = await operators.read([operatorSecretNames.moult, operatorSecretNames.operator]);
@@ -105,7 +105,7 @@ it('new tokens work alongside the old ones, and after a rollback only the old on
   expect(await storeTokens(place, 'new')).toBe('changed');
   expect(await stored()).toEqual(made);
   for (const { management, moult } of [old, made]) {
-    await until('every server to know the tokens', async () =>
+    await pollUntil('every server to know the tokens', async () =>
       (await lists(management)) === 'tokens' ? 1 : null,
     );
     expect(await write(as(moult), 'moult/a')).toBe('written');
@@ -127,7 +127,7 @@ it('once every server has restarted with the new tokens, the old ones are invali
     member.replace(member.spec.hcl.replaceAll(old.management, made.management));
   for (const member of cluster.members) {
     await startAnew(member);
-    await until('the server to be back', () =>
+    await pollUntil('the server to be back', () =>
       as(made.moult)
         .autopilotHealth()
         .then(({ healthy }) => (healthy ? true : null))
@@ -136,7 +136,7 @@ it('once every server has restarted with the new tokens, the old ones are invali
   }
   await settleTokens(place);
   await startAnew(await cluster.leader());
-  await until('another leader', async () => ((await lists(made.management)) === 'tokens' ? true : null));
+  await pollUntil('another leader', async () => ((await lists(made.management)) === 'tokens' ? true : null));
   expect(await lists(old.management)).toContain('403');
   expect(await write(as(old.moult), 'moult/a')).toContain('403');
   expect(await write(as(made.moult), 'moult/a')).toBe('written');

@@ -1,5 +1,5 @@
 import { randomBytes, randomUUID } from 'node:crypto';
-import { until } from '@moult/member-fixture';
+import { pollUntil } from '@moult/member-fixture';
 import { httpTransport } from '@moult/member-probe';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { consulAcl } from '../client/acl.js';
@@ -76,7 +76,7 @@ const written = (last: number): Promise<string | null> =>
 
 test('servers issue an agent a 72-hour certificate, and reissue it automatically', async () => {
   await using agent = await startAgent(21, (await issueTokens(place, shop)).application.secret);
-  expect(await until('the agent to write', () => written(21))).toBe('written');
+  expect(await pollUntil('the agent to write', () => written(21))).toBe('written');
   expect(await agent.said()).toContain('automatically upgraded to TLS');
   const made = await certificateOf(addressOf(21));
   const hours = (Date.parse(made?.valid_to ?? '') - Date.now()) / 3_600_000;
@@ -86,7 +86,7 @@ test('servers issue an agent a 72-hour certificate, and reissue it automatically
   const transport = httpTransport({ scheme: 'http', host: addressOf(11), port: 8500 });
   const limited = certified('agents', ['nameConstraints=critical,excluded;DNS:dc1.consul']);
   await consulAuthority(transport, { token: first }).replace(limited);
-  const renewed = await until('another certificate', async () => {
+  const renewed = await pollUntil('another certificate', async () => {
     const seen = await certificateOf(addressOf(21));
     return seen?.issuer.CN === 'agents' ? seen : null;
   });
@@ -97,9 +97,9 @@ test('servers issue an agent a 72-hour certificate, and reissue it automatically
 // Safety rule: servers treat any peer with a server's name as a server, and replicate all data to it.
 test('an agent that requests a server’s name is refused once the CA has name constraints', async () => {
   await using agent = await startAgent(22, (await issueTokens(place, shop)).application.secret, [serverName]);
-  const seen = await until('its certificate', () => certificateOf(addressOf(22)));
+  const seen = await pollUntil('its certificate', () => certificateOf(addressOf(22)));
   expect(seen.subjectaltname).toContain(serverName);
-  await until('a refusal', async () => {
+  await pollUntil('a refusal', async () => {
     expect(await written(22)).toBe(null);
     return (await agent.said()).includes('tls: bad certificate') ? true : null;
   });
@@ -109,6 +109,6 @@ test('an agent whose access was revoked gets no new certificate', async () => {
   const token = (await issueTokens(place, shop)).application.secret;
   await endTokens(place, 'shop');
   await using agent = await startAgent(23, token);
-  await until('a refusal', async () => ((await agent.said()).includes('ACL not found') ? true : null));
+  await pollUntil('a refusal', async () => ((await agent.said()).includes('ACL not found') ? true : null));
   expect(await certificateOf(addressOf(23))).toBe(null);
 });

@@ -5,7 +5,7 @@ import { compareVersions } from '@moult/member-probe/internal';
 const folder = '/etc/consul.d';
 
 /** The inputs for the configuration of an application's Consul agent. */
-export interface AgentTold {
+export interface AgentInputs {
   readonly datacenter: string;
   /** The agent's node name, or its prefix if the application has several instances. */
   readonly name: string;
@@ -31,7 +31,7 @@ const sections = { major: 1, minor: 12, patch: 0 };
  * Builds the configuration of an agent on an application's instance. Pure. Reference:
  * https://developer.hashicorp.com/consul/docs/reference/agent/configuration-file
  */
-export function agentConfiguration(told: AgentTold): object {
+export function agentConfiguration(told: AgentInputs): object {
   const { datacenter, name, servers, gossipKey, token, tls, certifiedBy } = told;
   const version = readVersion(told.version);
   const hasSections = version === null || compareVersions(version, sections) >= 0;

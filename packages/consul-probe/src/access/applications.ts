@@ -85,7 +85,7 @@ export async function issueTokens(
   { recordRevocation, reuses = false }: IssueOptions = {},
 ): Promise<IssuedTokens> {
   const { name, policy: rules = applicationRules(application), agentToken } = application;
-  const acl = await managed(place);
+  const acl = await openManagementClient(place);
   const issue = async (policy: string): Promise<Token> => {
     const [newest, ...outdated] = await listAccessors(acl, policy);
     if (reuses && newest !== undefined) return { accessor: newest, secret: await acl.secretOf(newest) };
@@ -112,7 +112,7 @@ export async function endTokens(
   name: string,
   recordRevocation?: AccessContext['recordRevocation'],
 ): Promise<void> {
-  const acl = await managed(place);
+  const acl = await openManagementClient(place);
   const policies = [policyNames.application(name), policyNames.applicationAgent(name)];
   const accessors = (await Promise.all(policies.map((policy) => listAccessors(acl, policy)))).flat();
   await recordRevocation?.(accessors);
@@ -135,11 +135,13 @@ async function listAccessors(acl: ConsulAcl, policy: string): Promise<readonly s
  */
 export async function listTokens(place: ConsulAccessPlace): Promise<readonly ApplicationLogin[]> {
   const prefixes = [policyNames.application(''), policyNames.applicationAgent('')];
-  return (await (await managed(place)).tokens()).flatMap(({ accessor, description, policies }) => {
-    const prefix = prefixes.find((one) => description.startsWith(one));
-    if (prefix === undefined || policies?.join() !== description) return [];
-    return [{ id: accessor, application: description.slice(prefix.length) }];
-  });
+  return (await (await openManagementClient(place)).tokens()).flatMap(
+    ({ accessor, description, policies }) => {
+      const prefix = prefixes.find((one) => description.startsWith(one));
+      if (prefix === undefined || policies?.join() !== description) return [];
+      return [{ id: accessor, application: description.slice(prefix.length) }];
+    },
+  );
 }
 
 /** Deletes these tokens, if they exist. */
@@ -147,7 +149,7 @@ export async function revokeTokens(
   place: ConsulAccessPlace,
   tokens: readonly ApplicationLogin[],
 ): Promise<void> {
-  const acl = await managed(place);
+  const acl = await openManagementClient(place);
   for (const { id } of tokens) await acl.deleteToken(id);
 }
 
@@ -159,7 +161,11 @@ export function parseApplication(name: string, record: string): ConsulApplicatio
 }
 
 /** An ACL client with the initial management token. */
-async function managed({ servers, acl, secrets }: ConsulAccessPlace): ReturnType<ConsulAccessPlace['acl']> {
+async function openManagementClient({
+  servers,
+  acl,
+  secrets,
+}: ConsulAccessPlace): ReturnType<ConsulAccessPlace['acl']> {
   const [server = ''] = servers;
   const { first } = serverSecretNames;
   return acl(server, (await secrets.read([first])).get(first));

@@ -10,8 +10,8 @@ import { demandToken } from './demand-token.js';
 import {
   authorityStageAfter,
   authorityStageSays,
-  issuingAuthority,
-  outdatedApplications,
+  readIssuingAuthority,
+  listOutdatedApplications,
   writeAuthorityStage,
 } from './replace-authority.js';
 import { settleTokens, storeTokens } from './renew-tokens.js';
@@ -37,12 +37,12 @@ export const consulAccess: {
   readonly ensureSecrets: typeof ensureAccessSecrets;
   readonly readMode: typeof readAccessMode;
   readonly renewCertificates: typeof renewCertificates;
-  readonly issuingAuthority: typeof issuingAuthority;
+  readonly issuingAuthority: typeof readIssuingAuthority;
   /** The stages of a CA rotation. */
   readonly replaceAuthority: {
     readonly next: typeof authorityStageAfter;
     readonly says: typeof authorityStageSays;
-    readonly outdated: typeof outdatedApplications;
+    readonly outdated: typeof listOutdatedApplications;
     readonly write: typeof writeAuthorityStage;
   };
   readonly readRpcTls: typeof readRpcTls;
@@ -64,11 +64,11 @@ export const consulAccess: {
   ensureSecrets: ensureAccessSecrets,
   readMode: readAccessMode,
   renewCertificates,
-  issuingAuthority,
+  issuingAuthority: readIssuingAuthority,
   replaceAuthority: {
     next: authorityStageAfter,
     says: authorityStageSays,
-    outdated: outdatedApplications,
+    outdated: listOutdatedApplications,
     write: writeAuthorityStage,
   },
   readRpcTls,

@@ -21,7 +21,7 @@ const ownTokens: readonly string[] = [moult, management];
 export const operatorTokens: readonly string[] = [...ownTokens, operator];
 
 /** A transport to the API of a node's member. */
-export async function consulTransport(reach: ClusterConnection, node: string): Promise<Transport> {
+export async function openConsulTransport(reach: ClusterConnection, node: string): Promise<Transport> {
   if (reach.adopted !== undefined) {
     const { address, ...options } = await reach.adopted.endpoint(node);
     return httpTransport(address, { ...options, label: node });
@@ -31,12 +31,15 @@ export async function consulTransport(reach: ClusterConnection, node: string): P
 }
 
 /** A client of a node's member, with `token`, or else with Moult's token if servers require one. */
-export async function consulMember(
+export async function connectToConsul(
   reach: ClusterConnection,
   node: string,
   token?: string | null,
 ): Promise<ConsulClient> {
-  return consulClient(await consulTransport(reach, node), token == null ? await callerOf(reach) : { token });
+  return consulClient(
+    await openConsulTransport(reach, node),
+    token == null ? await readOperatorToken(reach) : { token },
+  );
 }
 
 /** The token for human operators; undefined if servers require no token. */
@@ -45,7 +48,7 @@ export function tokenOfPeople(secrets: ReadonlyMap<string, string>): string | un
 }
 
 /** The token for Moult's requests, if there is one. */
-export async function callerOf(reach: ClusterConnection): Promise<{ readonly token?: string }> {
+export async function readOperatorToken(reach: ClusterConnection): Promise<{ readonly token?: string }> {
   const known = await reach.operatorOnly?.();
   const token =
     reach.adopted?.login?.secret.trim() ??

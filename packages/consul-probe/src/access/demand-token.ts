@@ -53,12 +53,12 @@ export async function demandToken(
   const now = told.get(mode);
   if (when === 'if-wanted' && now !== 'deny') return { kind: 'unchanged' };
   if (now === 'off') {
-    const old = await oldVersion(place);
+    const old = await findOldVersion(place);
     if (old !== undefined) return { kind: 'too-old', version: old };
     await secrets.replace(mode, 'allow');
     return { kind: 'not-read', servers: place.servers };
   }
-  const lacking = await serversLacking(place, (acl) => (now === 'deny' ? acl.asks() : acl.isOn()));
+  const lacking = await listServersLacking(place, (acl) => (now === 'deny' ? acl.asks() : acl.isOn()));
   if (lacking.length > 0) return { kind: 'not-read', servers: lacking };
   const management = told.get(first) ?? '';
   const isNew = await ensureTokens(place, management);
@@ -68,7 +68,7 @@ export async function demandToken(
   return { kind: 'not-read', servers: place.servers };
 }
 
-async function oldVersion({ servers, version }: ConsulAccessPlace): Promise<string | undefined> {
+async function findOldVersion({ servers, version }: ConsulAccessPlace): Promise<string | undefined> {
   if (version === undefined) return undefined;
   const versions = await Promise.all(servers.map((server) => version(server)));
   return versions.find((text) => {
@@ -77,7 +77,7 @@ async function oldVersion({ servers, version }: ConsulAccessPlace): Promise<stri
   });
 }
 
-async function serversLacking(
+async function listServersLacking(
   { servers, acl }: ConsulAccessPlace,
   has: (acl: ConsulAcl) => Promise<boolean>,
 ): Promise<readonly string[]> {

@@ -29,7 +29,7 @@ export async function storeTokens(
 ): Promise<'changed' | 'unchanged'> {
   const { operators } = place;
   if (which === 'new') {
-    const before = await storedTokens(place);
+    const before = await readStoredTokens(place);
     // Generate the new set only once, because servers may already have loaded it before an interruption.
     await operators.ensure(copiesName, () => JSON.stringify({ old: before, new: newTokens() }));
   }
@@ -51,7 +51,7 @@ export async function storeTokens(
 export async function settleTokens(place: ConsulAccessPlace): Promise<void> {
   const copies = await readCopies(place);
   if (copies === null) return;
-  const stored = await storedTokens(place);
+  const stored = await readStoredTokens(place);
   const [server = ''] = place.servers;
   const acl = await place.acl(server, stored.management);
   const kept = new Set(Object.values(stored));
@@ -70,7 +70,7 @@ async function readCopies({
   return copiesSchema.parse(JSON.parse((await operators.read([copiesName])).get(copiesName) ?? 'null'));
 }
 
-async function storedTokens({ secrets, operators }: ConsulAccessPlace): Promise<TokenSet> {
+async function readStoredTokens({ secrets, operators }: ConsulAccessPlace): Promise<TokenSet> {
   const { first, agent } = serverSecretNames;
   const { moult, operator } = operatorSecretNames;
   const [told, own] = [await secrets.read([first, agent]), await operators.read([moult, operator])];

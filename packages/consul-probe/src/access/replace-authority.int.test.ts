@@ -1,11 +1,11 @@
-import { until } from '@moult/member-fixture';
+import { pollUntil } from '@moult/member-fixture';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Certified, certified } from '../test-support/certificates.js';
 import { Cluster } from '../test-support/cluster.js';
 import { leftovers } from '../test-support/leftovers.js';
 import { Member } from '../test-support/member.js';
 import { memoryStore } from '../test-support/memory-store.js';
-import { authorityStageAfter, issuingAuthority, writeAuthorityStage } from './replace-authority.js';
+import { authorityStageAfter, readIssuingAuthority, writeAuthorityStage } from './replace-authority.js';
 import { type Certificates, ensureAccessSecrets, serverSecretNames } from './secrets.js';
 
 const servers = [1, 2, 3].map((number) => ({ name: `consul-${String(number)}`, serviceAddress: '' }));
@@ -49,14 +49,14 @@ async function stored(): Promise<typeof files> {
 
 /** The TLS files that an application's agent would be issued now. */
 async function issued(): Promise<Files> {
-  const { signing, trusted } = await issuingAuthority({ secrets, operators });
+  const { signing, trusted } = await readIssuingAuthority({ secrets, operators });
   return filesOf(trusted, await certificates.issue(signing, { name: 'shop', serviceAddress: '' }));
 }
 
 /** Writes a key through each application's agent, retrying until a server accepts it. */
 async function write(key: string): Promise<void> {
   for (const { client, spec } of [agent, certifiedByServers]) {
-    const answer = await until(`a server to take ${key} from ${spec.node}`, () =>
+    const answer = await pollUntil(`a server to take ${key} from ${spec.node}`, () =>
       client.writeKey({ key, value: '1' }, { deadlineMs: 3_000 }).catch(() => null),
     );
     expect(answer, `${key} of ${spec.node}`).toBe('written');
@@ -108,7 +108,7 @@ it('servers and agents keep working during a CA rotation', async () => {
   } while (from !== null);
   // Servers refuse an agent that still has files from the old CA.
   await agent.replace(agent.spec.hcl, before);
-  const refused = await until('an answer of the agent', () =>
+  const refused = await pollUntil('an answer of the agent', () =>
     agent.client.writeKey({ key: 'after', value: '1' }).then(
       (answer) => answer,
       (error: unknown) => (/certificate|rpc error|500/.test(String(error)) ? String(error) : null),

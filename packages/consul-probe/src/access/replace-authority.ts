@@ -155,7 +155,7 @@ export interface IssuingAuthority {
 }
 
 /** Reads the CA that currently issues applications' certificates. */
-export async function issuingAuthority({
+export async function readIssuingAuthority({
   secrets,
   operators,
 }: {
@@ -184,7 +184,7 @@ function nameOf(signing: string): string {
  * Lists the applications that the next CA rotation stage would lock out, because their certificates come from the CA that no longer signs.
  * Safety rule: they would reject the servers' next certificates, or the servers would reject theirs.
  */
-export async function outdatedApplications(
+export async function listOutdatedApplications(
   operators: Pick<AccessStore, 'list' | 'read'>,
   { from, to }: RotationStep,
 ): Promise<readonly string[]> {

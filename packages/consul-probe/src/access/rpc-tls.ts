@@ -1,6 +1,6 @@
 import type { AgentSelf, GossipMember } from '../client/agent.js';
 import { settingOf } from '../lint/settings.js';
-import type { AgentTold } from './agent-configuration.js';
+import type { AgentInputs } from './agent-configuration.js';
 import type { ConsulApplication } from './applications.js';
 import { type AccessStore, serverSecretNames } from './secrets.js';
 
@@ -36,7 +36,7 @@ export function rpcTlsOf(self: AgentSelf): RpcTls | 'none' | 'not-told' {
  * The TLS mode for an application's agent, given the servers' mode. TLS is off only if they report having no certificate, because a refused
  * connection gets noticed and an unencrypted one does not. Pure.
  */
-export function agentTlsOf(does: ReturnType<typeof rpcTlsOf>): AgentTold['tls'] {
+export function agentTlsOf(does: ReturnType<typeof rpcTlsOf>): AgentInputs['tls'] {
   if (does === 'none') return 'off';
   return does === 'require' ? 'named' : 'on';
 }

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { until } from '@moult/member-fixture';
+import { pollUntil } from '@moult/member-fixture';
 import { Cluster } from '../test-support/cluster.js';
 import { command, running } from '../test-support/command.js';
-import { looksUntil } from '../test-support/looks.js';
+import { looksUntil } from '../test-support/observe-health.js';
 import { describeMemberReason } from '../health/reason.js';
 
 /** The start of the description of an unreachable member, without the cause. */
@@ -64,7 +64,8 @@ describe('the command, against a real cluster', () => {
     const seen = (
       what: string,
       fits: (one: z.infer<typeof moment>) => boolean,
-    ): Promise<z.infer<typeof moment>> => until(what, () => Promise.resolve(moments().find(fits) ?? null));
+    ): Promise<z.infer<typeof moment>> =>
+      pollUntil(what, () => Promise.resolve(moments().find(fits) ?? null));
     const before = await seen('writes', ({ kind, writes }) => kind === 'healthy' && writes.acknowledged > 2);
     expect(before.writes.failed).toBe(0);
     const leader = await cluster.leader();
@@ -90,7 +91,7 @@ describe('the command, against a real cluster', () => {
   it('watch without a terminal prints one line per observation, and with --no-writes writes nothing', async () => {
     const { client } = await cluster.leader();
     await using watching = running('watch', '--no-writes', '--interval', '100ms', ...addresses);
-    await until('three lines', () => Promise.resolve(watching.lines().length >= 3 ? true : null));
+    await pollUntil('three lines', () => Promise.resolve(watching.lines().length >= 3 ? true : null));
     const { code, out } = await watching.interrupt();
     expect(code).toBe(0);
     expect(out).toMatch(
@@ -107,7 +108,7 @@ describe('the command, against a real cluster', () => {
       const path = join(folder, 'token');
       await writeFile(path, 'b1gs3cret\n');
       await using watching = running('watch', '--token-file', path, ...addresses);
-      await until('a line', () => Promise.resolve(watching.lines().length > 0 ? true : null));
+      await pollUntil('a line', () => Promise.resolve(watching.lines().length > 0 ? true : null));
       expect(readFileSync(`/proc/${String(watching.pid)}/cmdline`, 'utf8')).not.toContain('b1gs3cret');
       const { code, out, err } = await watching.interrupt();
       expect(code).toBe(0);

@@ -9,12 +9,12 @@ export const ownOptions: readonly (readonly [string, string])[] = [
 ];
 
 /** Creates a client for each address on the command line. It reads the token file but opens no connection. */
-export async function connect(typed: ProbeArguments): Promise<readonly ConsulClient[] | Bad> {
-  const { tokenFile } = typed.options;
+export async function connect(flags: ProbeArguments): Promise<readonly ConsulClient[] | Bad> {
+  const { tokenFile } = flags.options;
   const access: { readonly token?: string } | Bad = tokenFile === undefined ? {} : await readToken(tokenFile);
   if ('kind' in access) return access;
-  return typed.addresses.map(({ address }) =>
-    consulClient(httpTransport(address), { deadlineMs: typed.timeoutMs, ...access }),
+  return flags.addresses.map(({ address }) =>
+    consulClient(httpTransport(address), { deadlineMs: flags.timeoutMs, ...access }),
   );
 }
 

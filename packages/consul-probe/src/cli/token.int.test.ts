@@ -3,13 +3,13 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { until } from '@moult/member-fixture';
+import { pollUntil } from '@moult/member-fixture';
 import { httpTransport } from '@moult/member-probe';
 import { consulClient } from '../client/client.js';
 import { readGuard } from '../guard/guard.js';
 import { Cluster } from '../test-support/cluster.js';
 import { command, running } from '../test-support/command.js';
-import { looksUntil } from '../test-support/looks.js';
+import { looksUntil } from '../test-support/observe-health.js';
 import { describeMemberReason } from '../health/reason.js';
 
 /** The ACL rules that the README lists for the probe's token. */
@@ -61,7 +61,7 @@ describe('with ACLs enabled', () => {
   it('check and watch need no more than the token described', async () => {
     expect(await command('check', '--token-file', path, ...addresses)).toMatchObject({ code: 0, err: '' });
     await using watching = running('watch', '--token-file', path, ...addresses);
-    await until('writes', () =>
+    await pollUntil('writes', () =>
       Promise.resolve(
         watching.lines().some((line) => /writes [1-9]\d* ok, 0 failed/.test(line)) ? true : null,
       ),
@@ -82,7 +82,7 @@ async function limitedToken(cluster: Cluster, master: string): Promise<string> {
     return (await answer.json()) as { ID?: string; SecretID?: string };
   };
   // The ACL system becomes ready shortly after the leader election.
-  const policy = await until('access control', () =>
+  const policy = await pollUntil('access control', () =>
     put('policy', { Name: 'probe', Rules: rules }).catch(() => null),
   );
   const { SecretID } = await put('token', { Policies: [{ ID: policy.ID }] });

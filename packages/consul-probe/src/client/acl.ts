@@ -73,11 +73,11 @@ export function consulAcl(transport: Transport, options: ClientOptions = {}): Co
   return {
     isOn: async (more = {}) => {
       // An agent without ACLs responds 401. With ACLs it responds 403 or 200.
-      const refusal = await refusalOf(ask(nobody, { ...more, method: 'GET', path: '/v1/acl/token/self' }));
+      const refusal = await catchRefusal(ask(nobody, { ...more, method: 'GET', path: '/v1/acl/token/self' }));
       return refusal?.status !== 401;
     },
     asks: async (more = {}) => {
-      const refusal = await refusalOf(ask(nobody, { ...more, method: 'GET', path: '/v1/agent/self' }));
+      const refusal = await catchRefusal(ask(nobody, { ...more, method: 'GET', path: '/v1/agent/self' }));
       return refusal?.status === 403;
     },
     setPolicy: async ({ name, rules }, more = {}) => {
@@ -103,19 +103,21 @@ export function consulAcl(transport: Transport, options: ClientOptions = {}): Co
       (await askFor(caller, { ...more, method: 'GET', path: `/v1/acl/token/${id}` }, revealed)).SecretID,
     makeToken: async ({ policy, secret }, more = {}) => {
       const body = JSON.stringify({ SecretID: secret, Description: policy, Policies: [{ Name: policy }] });
-      const refusal = await refusalOf(ask(caller, { ...more, method: 'PUT', path: '/v1/acl/token', body }));
+      const refusal = await catchRefusal(
+        ask(caller, { ...more, method: 'PUT', path: '/v1/acl/token', body }),
+      );
       if (refusal !== null && !/already in use/.test(refusal.message)) throw refusal;
     },
     deleteToken: async (accessor, more = {}) => {
       const path = `/v1/acl/token/${accessor}`;
-      const refusal = await refusalOf(ask(caller, { ...more, method: 'DELETE', path }));
+      const refusal = await catchRefusal(ask(caller, { ...more, method: 'DELETE', path }));
       // For a missing token, older versions respond 200 and newer ones 404. "ACL not found" with 403 refers to the caller's own token.
       if (refusal !== null && refusal.status !== 404) throw refusal;
     },
   };
 }
 
-async function refusalOf(asked: Promise<unknown>): Promise<ConsulRefused | null> {
+async function catchRefusal(asked: Promise<unknown>): Promise<ConsulRefused | null> {
   try {
     await asked;
     return null;

@@ -86,7 +86,7 @@ const self: z.ZodType<AgentSelf> = z
   }));
 
 /** Reads an agent's own state. Consul never forwards this request, so the answer describes this member. Needs `agent:read`. */
-export function agentSelf(caller: Caller, options: CallOptions): Promise<AgentSelf> {
+export function readAgentSelf(caller: Caller, options: CallOptions): Promise<AgentSelf> {
   return askFor(caller, { ...options, method: 'GET', path: '/v1/agent/self' }, self);
 }
 
@@ -122,6 +122,6 @@ const members: z.ZodType<readonly GossipMember[]> = z.array(
 );
 
 /** Lists the members of the gossip pool, as this agent sees them. */
-export function agentMembers(caller: Caller, options: CallOptions): Promise<readonly GossipMember[]> {
+export function listAgentMembers(caller: Caller, options: CallOptions): Promise<readonly GossipMember[]> {
   return askFor(caller, { ...options, method: 'GET', path: '/v1/agent/members' }, members);
 }

@@ -1,6 +1,6 @@
 import { aboutToSend, type CallOptions, parseAnswer, textOf, withinDeadline } from '@moult/member-probe';
 import {
-  type Asked,
+  type MemberRequest,
   maxRefusalBytes,
   type Transport,
   type TransportAnswer,
@@ -30,7 +30,7 @@ export interface Question extends CallOptions {
 
 /** A response whose body has been read completely. */
 export interface Answered {
-  readonly asked: Asked;
+  readonly asked: MemberRequest;
   readonly status: number;
   readonly headers: ReadonlyMap<string, string>;
   readonly text: string;
@@ -40,11 +40,11 @@ export interface Answered {
 export function withAnswer<T>(
   caller: Caller,
   question: Question,
-  read: (answer: TransportAnswer, asked: Asked) => Promise<T>,
+  read: (answer: TransportAnswer, asked: MemberRequest) => Promise<T>,
 ): Promise<T> {
   const { method, path } = question;
   // This description of the request appears in error messages. It never contains the token, which is sent in a header.
-  const asked: Asked = { member: caller.transport.label, question: `${method} ${path}` };
+  const asked: MemberRequest = { member: caller.transport.label, question: `${method} ${path}` };
   const deadlineMs = question.deadlineMs ?? caller.deadlineMs;
   return withinDeadline(asked, { ...question, deadlineMs }, async (signal, restart) => {
     const headers: Record<string, string> = caller.token === null ? {} : { 'x-consul-token': caller.token };

@@ -6,7 +6,7 @@ import type { ClientOptions } from './client.js';
 import { ConsulRefused } from './refused.js';
 
 /** The public part of Consul's active CA. */
-interface AuthoritySeen {
+interface ObservedAuthority {
   /** The CA certificate, as PEM. */
   readonly certificate: string;
   /** The cluster's trust domain. A CA certificate for it must have the URI `spiffe://TRUSTDOMAIN`. */
@@ -19,7 +19,7 @@ interface AuthoritySeen {
  */
 export interface ConsulAuthority {
   /** The active CA, or null if there is none yet, or the service mesh is off. Needs no token. */
-  current(more?: CallOptions): Promise<AuthoritySeen | null>;
+  current(more?: CallOptions): Promise<ObservedAuthority | null>;
   /** Whether Consul generated the CA (`made`) or an operator configured it. Needs `operator:write`. */
   origin(more?: CallOptions): Promise<'made' | 'configured'>;
   /** The name of the CA's provider, which is `consul` for the built-in one. Needs `operator:write`. */

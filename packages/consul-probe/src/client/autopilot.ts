@@ -75,7 +75,7 @@ const health: z.ZodType<AutopilotHealth> = z
   }));
 
 /** Reads autopilot's health report. Status 429 means that a server is unhealthy; the body is still the report. */
-export async function autopilotHealth(caller: Caller, options: CallOptions): Promise<AutopilotHealth> {
+export async function readAutopilotHealth(caller: Caller, options: CallOptions): Promise<AutopilotHealth> {
   const answer = await ask(caller, {
     ...options,
     method: 'GET',
@@ -108,7 +108,7 @@ const state = z.object({
 });
 
 /** Autopilot's state, since Consul 1.9; earlier versions answer 404, which is `unsupported`. */
-export async function autopilotState(caller: Caller, options: CallOptions): Promise<AutopilotState> {
+export async function readAutopilotState(caller: Caller, options: CallOptions): Promise<AutopilotState> {
   const path = '/v1/operator/autopilot/state';
   const answer = await ask(caller, { ...options, method: 'GET', path, accept: [404] });
   if (answer.status === 404) return { kind: 'unsupported' };
@@ -158,7 +158,7 @@ const barrier = '/v1/catalog/service/consul?consistent';
  * Reads autopilot's settings from the leader. Consul serves them without a consistency check, and with 1.8.7 a newly elected leader
  * returned stale values, so a consistent read comes first as a barrier.
  */
-export async function autopilotConfiguration(
+export async function readAutopilotConfiguration(
   caller: Caller,
   options: CallOptions,
 ): Promise<AutopilotConfiguration> {

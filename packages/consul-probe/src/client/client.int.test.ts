@@ -68,10 +68,10 @@ describe('the client, against a real cluster', () => {
   it('reads a sentinel on every member itself', async () => {
     const [first] = cluster.members;
     if (first === undefined) throw new Error('a member was expected');
-    const wish = { key: 'moult/test', value: 'v' };
-    const written = await writeSentinel(first.client, wish);
-    expect(await writeSentinel(first.client, wish)).toEqual(written);
-    expect(await writeSentinel(first.client, { ...wish, value: 'w' })).toMatchObject({ kind: 'taken' });
+    const request = { key: 'moult/test', value: 'v' };
+    const written = await writeSentinel(first.client, request);
+    expect(await writeSentinel(first.client, request)).toEqual(written);
+    expect(await writeSentinel(first.client, { ...request, value: 'w' })).toMatchObject({ kind: 'taken' });
     if (written.kind !== 'written') throw new Error(written.because);
     for (const { client } of cluster.members) {
       await expect.poll(() => readSentinel(client, written.sentinel)).toEqual({ kind: 'readable' });

@@ -1,23 +1,23 @@
 import type { CallOptions } from '@moult/member-probe';
 import type { ByteSink, SnapshotReceived, Transport } from '@moult/member-probe/internal';
-import { agentMembers, agentSelf, type AgentSelf, type GossipMember } from './agent.js';
+import { listAgentMembers, readAgentSelf, type AgentSelf, type GossipMember } from './agent.js';
 import type { Caller } from './ask.js';
 import {
   type AutopilotChange,
   type AutopilotConfiguration,
-  autopilotConfiguration,
+  readAutopilotConfiguration,
   type AutopilotHealth,
-  autopilotHealth,
+  readAutopilotHealth,
   type AutopilotState,
-  autopilotState,
+  readAutopilotState,
   setAutopilotConfiguration,
 } from './autopilot.js';
-import { type Consistency, kvDelete, type KeysRead, kvRead, kvWrite } from './kv.js';
+import { type Consistency, deleteKv, type KeysRead, readKv, writeKv } from './kv.js';
 import {
-  raftPeers,
+  readRaftPeers,
   type RaftServer,
-  statusLeader,
-  statusPeers,
+  readStatusLeader,
+  readStatusPeers,
   type Transfer,
   transferLeader,
 } from './raft.js';
@@ -79,21 +79,21 @@ export function consulClient(transport: Transport, options: ClientOptions = {}):
   };
   return {
     label: transport.label,
-    raftPeers: (whose, more = {}) => raftPeers(caller, whose, more),
-    statusLeader: (more = {}) => statusLeader(caller, more),
-    statusPeers: (more = {}) => statusPeers(caller, more),
+    raftPeers: (whose, more = {}) => readRaftPeers(caller, whose, more),
+    statusLeader: (more = {}) => readStatusLeader(caller, more),
+    statusPeers: (more = {}) => readStatusPeers(caller, more),
     transferLeader: (raftId, more = {}) => transferLeader(caller, raftId, more),
-    autopilotHealth: (more = {}) => autopilotHealth(caller, more),
-    autopilotState: (more = {}) => autopilotState(caller, more),
-    autopilotConfiguration: (more = {}) => autopilotConfiguration(caller, more),
+    autopilotHealth: (more = {}) => readAutopilotHealth(caller, more),
+    autopilotState: (more = {}) => readAutopilotState(caller, more),
+    autopilotConfiguration: (more = {}) => readAutopilotConfiguration(caller, more),
     setAutopilotConfiguration: (read, change, more = {}) =>
       setAutopilotConfiguration(caller, read, change, more),
-    agentSelf: (more = {}) => agentSelf(caller, more),
-    agentMembers: (more = {}) => agentMembers(caller, more),
-    readKey: (key, consistency, more = {}) => kvRead(caller, { key }, consistency, more),
-    readPrefix: (prefix, consistency, more = {}) => kvRead(caller, { prefix }, consistency, more),
-    writeKey: (write, more = {}) => kvWrite(caller, write, more),
-    deleteKey: (key, more = {}) => kvDelete(caller, key, more),
+    agentSelf: (more = {}) => readAgentSelf(caller, more),
+    agentMembers: (more = {}) => listAgentMembers(caller, more),
+    readKey: (key, consistency, more = {}) => readKv(caller, { key }, consistency, more),
+    readPrefix: (prefix, consistency, more = {}) => readKv(caller, { prefix }, consistency, more),
+    writeKey: (write, more = {}) => writeKv(caller, write, more),
+    deleteKey: (key, more = {}) => deleteKv(caller, key, more),
     receiveSnapshot: (sink, more = {}) => receiveSnapshot(caller, sink, more),
   };
 }

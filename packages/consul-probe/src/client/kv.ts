@@ -62,7 +62,7 @@ const freshness = z
   }));
 
 /** Reads one key (`what.key`) or all keys that start with a prefix (`what.prefix`). */
-export async function kvRead(
+export async function readKv(
   caller: Caller,
   what: { readonly key: string } | { readonly prefix: string },
   consistency: Consistency,
@@ -80,7 +80,7 @@ export async function kvRead(
 }
 
 /** Writes a key. With `cas`, it writes only if the key has that modify index (0: if it does not exist), and otherwise returns `lost`. */
-export async function kvWrite(
+export async function writeKv(
   caller: Caller,
   { key, value, cas }: { readonly key: string; readonly value: string | Uint8Array; readonly cas?: number },
   options: CallOptions,
@@ -91,7 +91,7 @@ export async function kvWrite(
 }
 
 /** Deletes one key. A missing key is not an error. */
-export async function kvDelete(caller: Caller, key: string, options: CallOptions): Promise<void> {
+export async function deleteKv(caller: Caller, key: string, options: CallOptions): Promise<void> {
   await askFor(caller, { ...options, method: 'DELETE', path: kvPath(key) }, z.boolean());
 }
 

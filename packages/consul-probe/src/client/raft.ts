@@ -40,7 +40,7 @@ const servers: z.ZodType<readonly RaftServer[]> = z
  * Reads the Raft peer set. `own`: this member's copy (`?stale`), which works without a leader. `leader`: the leader's copy; without a
  * leader, the agent waits about 7 s (rpc_hold_timeout) and responds 500. https://developer.hashicorp.com/consul/api-docs/operator/raft
  */
-export function raftPeers(
+export function readRaftPeers(
   caller: Caller,
   whose: 'own' | 'leader',
   options: CallOptions,
@@ -50,13 +50,13 @@ export function raftPeers(
 }
 
 /** The raft address of the leader this member follows, or null when it knows none. Needs no token. */
-export async function statusLeader(caller: Caller, options: CallOptions): Promise<string | null> {
+export async function readStatusLeader(caller: Caller, options: CallOptions): Promise<string | null> {
   const address = await askFor(caller, { ...options, method: 'GET', path: '/v1/status/leader' }, z.string());
   return address === '' ? null : address;
 }
 
 /** Raft addresses of the peers. Needs no token. */
-export function statusPeers(caller: Caller, options: CallOptions): Promise<readonly string[]> {
+export function readStatusPeers(caller: Caller, options: CallOptions): Promise<readonly string[]> {
   return askFor(caller, { ...options, method: 'GET', path: '/v1/status/peers' }, z.array(z.string()));
 }
 

@@ -1,5 +1,5 @@
 import { MemberRefused } from '@moult/member-probe';
-import type { Asked, Heard } from '@moult/member-probe/internal';
+import type { MemberRequest, Heard } from '@moult/member-probe/internal';
 
 /** An error response from a Consul agent. */
 export class ConsulRefused extends MemberRefused {
@@ -7,7 +7,7 @@ export class ConsulRefused extends MemberRefused {
   /** The HTTP status code. */
   readonly status: number;
 
-  constructor(asked: Asked, status: number, says: string) {
+  constructor(asked: MemberRequest, status: number, says: string) {
     super(asked, says, String(status));
     this.status = status;
   }

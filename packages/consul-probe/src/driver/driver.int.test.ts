@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Ways } from '@moult/member-fixture';
+import { FaultyRoutes } from '@moult/member-fixture';
 import { driverConformance, type Subject } from '@moult/rolling-upgrade/conformance';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { ConsulClient } from '../client/client.js';
@@ -11,7 +11,7 @@ import { consulDriver } from './driver.js';
 import { consulRules } from './rules.js';
 
 /** Wraps a client so that the test can override what its member reports about itself. */
-function by(ways: Ways, node: string, client: ConsulClient): ConsulClient {
+function by(ways: FaultyRoutes, node: string, client: ConsulClient): ConsulClient {
   return {
     ...client,
     agentSelf: async (more) => {
@@ -31,7 +31,7 @@ describe('the Consul driver conforms, with a real cluster:', () => {
     folder = await mkdtemp(join(tmpdir(), 'consul-driver-'));
     cluster = await Cluster.start();
     const nodes = cluster.members.map(({ spec }) => spec.node);
-    const ways = new Ways();
+    const ways = new FaultyRoutes();
     const driver = consulDriver({
       rules: consulRules({ version: '1.8.7', electionTimeoutMs: 1_000 }),
       nodes,

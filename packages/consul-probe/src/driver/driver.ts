@@ -8,7 +8,7 @@ import { ConsulRefused } from '../client/refused.js';
 import { type GuardOutcome, guardSettingsSchema, restoreGuard, setGuard } from '../guard/guard.js';
 import { writeSentinel } from '../sentinel/sentinel.js';
 import { saveSnapshot } from '../snapshot/save.js';
-import { consulObserver } from './look.js';
+import { consulObserver } from './observe.js';
 import type { ConsulDriverOptions } from './options.js';
 
 /** How many rounds of queries one health check of the cluster takes: first all members, then the leader. They share one call's timeout. */

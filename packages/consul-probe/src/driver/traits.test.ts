@@ -1,12 +1,12 @@
-import type { MemberSeen, ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedMember, ObservedService } from '@moult/rolling-upgrade/internal';
 import { describe, expect, it } from 'vitest';
 import { consulRules } from './rules.js';
 import { traitsOf } from './traits.js';
 
 const unread = { version: '1.15.0', electionTimeoutMs: 1_000 };
 
-function seen(versions: readonly (string | null)[], electionTimeoutMs?: number): ServiceSeen {
-  const members = versions.map((version, at): MemberSeen => ({
+function seen(versions: readonly (string | null)[], electionTimeoutMs?: number): ObservedService {
+  const members = versions.map((version, at): ObservedMember => ({
     node: `consul-${String(at + 1)}`,
     at: 0,
     answer:

@@ -1,13 +1,13 @@
 import { readVersion } from '@moult/member-probe';
 import { compareVersions } from '@moult/member-probe/internal';
-import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedService } from '@moult/rolling-upgrade/internal';
 import type { ClusterTraits } from './rules.js';
 
 /**
  * Derives the cluster's Consul version and election timeout from the members' reports. The oldest version counts, because the leader is
  * upgraded last. `unread` holds the fallback values for when no member responds, as before a cluster is created.
  */
-export function traitsOf(seen: ServiceSeen, unread: ClusterTraits): ClusterTraits {
+export function traitsOf(seen: ObservedService, unread: ClusterTraits): ClusterTraits {
   const versions = seen.members.flatMap(({ answer }) => (answer.kind === 'answered' ? [answer.version] : []));
   const [oldest = unread.version] = versions.sort(byAge);
   return { version: oldest, electionTimeoutMs: seen.electionTimeoutMs ?? unread.electionTimeoutMs };

@@ -1,10 +1,10 @@
 import type { CallOptions } from '@moult/member-probe';
 import { linkedSignal, reasonOf, reportOf } from '@moult/member-probe/internal';
 import type { ConsulClient } from '../client/client.js';
-import type { AutopilotReport, ClusterSeen, MemberFacts, MemberReport } from './seen.js';
+import type { AutopilotReport, ClusterObservation, MemberFacts, MemberReport } from './observation.js';
 
 /** Options of an observation. */
-export interface LookOptions extends CallOptions {
+export interface ObservationOptions extends CallOptions {
   /** Returns the current time in milliseconds since the epoch. */
   readonly now: () => number;
 }
@@ -13,13 +13,16 @@ export interface LookOptions extends CallOptions {
  * Queries all members in parallel, then the leader for autopilot's report. A member that fails is reported as unreachable (`silent`).
  * Rejects only if the signal aborts.
  */
-export async function look(clients: readonly ConsulClient[], options: LookOptions): Promise<ClusterSeen> {
+export async function look(
+  clients: readonly ConsulClient[],
+  options: ObservationOptions,
+): Promise<ClusterObservation> {
   const at = options.now();
   const link = linkedSignal(options.signal);
   try {
     const inner = { ...options, signal: link.signal };
     const members = await Promise.all(
-      clients.map((client) => reportOf(client.label, inner, () => memberFacts(client, inner))),
+      clients.map((client) => reportOf(client.label, inner, () => readMemberFacts(client, inner))),
     );
     const autopilot = await askLeader(clients, members, inner);
     return { at, members, autopilot };
@@ -29,7 +32,7 @@ export async function look(clients: readonly ConsulClient[], options: LookOption
 }
 
 /** Queries one member for its own state. */
-export async function memberFacts(client: ConsulClient, options: CallOptions): Promise<MemberFacts> {
+export async function readMemberFacts(client: ConsulClient, options: CallOptions): Promise<MemberFacts> {
   const [self, leader, peers, gossip] = await Promise.all([
     client.agentSelf(options),
     client.statusLeader(options),
@@ -54,7 +57,7 @@ export function leaderAmong<Report extends MemberReport>(members: readonly Repor
 async function askLeader(
   clients: readonly ConsulClient[],
   members: readonly MemberReport[],
-  options: LookOptions,
+  options: ObservationOptions,
 ): Promise<AutopilotReport> {
   const leading = leaderAmong(members);
   const client = leading === null ? undefined : clients[members.indexOf(leading)];

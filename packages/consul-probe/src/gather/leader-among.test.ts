@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { situation, withFacts } from '../test-support/situation.js';
 import { leaderAmong } from './gather.js';
-import type { MemberReport } from './seen.js';
+import type { MemberReport } from './observation.js';
 
 const whole = situation('whole');
 

@@ -98,11 +98,11 @@ async function change(
   for (let attempt = 0; attempt < maxAttempts; attempt += 1) {
     const read = await client.autopilotConfiguration(options);
     const now = settingsOf(read);
-    const wish = decide(now);
-    if (wish === 'already') return { kind: 'done', settings: now };
-    if (wish === 'not-as-found') return { kind: 'changed-meanwhile', now };
-    if ((await client.setAutopilotConfiguration(read, wish, options)) === 'written') {
-      return { kind: 'done', settings: settingsAfter(wish, now) };
+    const request = decide(now);
+    if (request === 'already') return { kind: 'done', settings: now };
+    if (request === 'not-as-found') return { kind: 'changed-meanwhile', now };
+    if ((await client.setAutopilotConfiguration(read, request, options)) === 'written') {
+      return { kind: 'done', settings: settingsAfter(request, now) };
     }
   }
   return { kind: 'contended', attempts: maxAttempts };

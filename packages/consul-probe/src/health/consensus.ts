@@ -1,10 +1,10 @@
 import { answersOf, consensusAmong } from '@moult/member-probe';
 import type { Consensus } from '@moult/member-probe/internal';
-import type { MembersSeen } from '../gather/seen.js';
+import type { ObservedMembers } from '../gather/observation.js';
 import { leaderName, type Names, voterNames } from './names.js';
 
 /** Computes the leader, term and voters that most members agree on. `furthest` is the highest commit index. */
-export function consensusOf(seen: MembersSeen, names: Names): Consensus {
+export function consensusOf(seen: ObservedMembers, names: Names): Consensus {
   return consensusAmong(
     answersOf(seen).map((one) => ({
       leader: leaderName(one, names),

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Cluster } from '../test-support/cluster.js';
-import { looksUntil } from '../test-support/looks.js';
+import { looksUntil } from '../test-support/observe-health.js';
 import { readSentinel, writeSentinel } from '../sentinel/sentinel.js';
 import { defaultBounds } from './health.js';
 
@@ -53,13 +53,13 @@ describe('the health of a real cluster', () => {
     const before = (await looksUntil(cluster, 'a look', () => true)).at(-1);
     const leader = await cluster.leader();
     await leader.kill();
-    const looks = await looksUntil(
+    const observations = await looksUntil(
       cluster,
       'another leader',
       ({ leader: name, healthyVoters }) => name !== null && name !== leader.spec.node && healthyVoters === 2,
     );
-    expect(looks.every(({ kind }) => kind === 'unhealthy')).toBe(true);
-    expect(looks.at(-1)?.term).toBeGreaterThan(before?.term ?? 0);
+    expect(observations.every(({ kind }) => kind === 'unhealthy')).toBe(true);
+    expect(observations.at(-1)?.term).toBeGreaterThan(before?.term ?? 0);
     await leader.startAgain();
     await looksUntil(cluster, 'health', ({ kind }) => kind === 'healthy');
   });
@@ -72,8 +72,8 @@ describe('the health of a real cluster', () => {
     if (written.kind !== 'written') throw new Error(written.because);
     const { nodeId } = await follower.client.agentSelf();
     await follower.replace();
-    const looks = await looksUntil(cluster, 'health', ({ kind }) => kind === 'healthy');
-    expect(looks.at(-1)).toMatchObject({ healthyVoters: 3, voters: { length: 3 } });
+    const observations = await looksUntil(cluster, 'health', ({ kind }) => kind === 'healthy');
+    expect(observations.at(-1)).toMatchObject({ healthyVoters: 3, voters: { length: 3 } });
     expect((await follower.client.agentSelf()).nodeId).toBe(nodeId);
     expect(await readSentinel(follower.client, written.sentinel)).toEqual({ kind: 'readable' });
   });

@@ -1,13 +1,13 @@
 import { leaderReasons, progressReasons } from '@moult/member-probe';
 import { type Consensus, goDurationMs, judgeReport } from '@moult/member-probe/internal';
-import type { MembersSeen, MemberFacts, MemberReport } from '../gather/seen.js';
+import type { ObservedMembers, MemberFacts, MemberReport } from '../gather/observation.js';
 import type { HealthBounds, MemberHealth, MemberNumbers } from './health.js';
 import { leaderName, type Names, voterNames } from './names.js';
 import type { MemberReason } from './reason.js';
 
 /** The observation, majority view and thresholds with which a member is compared. */
 export interface Standard {
-  readonly seen: MembersSeen;
+  readonly seen: ObservedMembers;
   readonly names: Names;
   readonly consensus: Consensus;
   readonly bounds: HealthBounds;

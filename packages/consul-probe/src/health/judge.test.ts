@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { situation, situations, withFacts } from '../test-support/situation.js';
 import type { RaftStats } from '../client/agent.js';
-import type { ClusterSeen, MemberFacts } from '../gather/seen.js';
+import type { ClusterObservation, MemberFacts } from '../gather/observation.js';
 import { judge } from './judge.js';
 import { printHealth } from './health.js';
 import { describeReason } from './reason.js';
@@ -15,7 +15,7 @@ function raft(facts: MemberFacts, change: Partial<RaftStats>): MemberFacts {
   return { ...facts, self: { ...facts.self, raft: { ...facts.self.raft, ...change } } };
 }
 
-function reasons(seen: ClusterSeen): readonly string[] {
+function reasons(seen: ClusterObservation): readonly string[] {
   return judge(seen).reasons.map(describeReason);
 }
 
@@ -123,7 +123,7 @@ describe('a complete cluster becomes unhealthy', () => {
   it('when a member is no voter any more, alive as it is', () => {
     const own = whole.members[followerAt]?.answer;
     if (own?.kind !== 'answered') throw new Error('an answer was expected');
-    const demoted = whole.members.reduce<ClusterSeen>(
+    const demoted = whole.members.reduce<ClusterObservation>(
       (seen, _, at) =>
         withFacts(seen, at, (facts) => ({
           ...facts,
@@ -170,7 +170,7 @@ describe('a complete cluster becomes unhealthy', () => {
   });
 
   it('when autopilot’s report could not be read', () => {
-    const seen: ClusterSeen = { ...whole, autopilot: { kind: 'unread', because: 'no answer' } };
+    const seen: ClusterObservation = { ...whole, autopilot: { kind: 'unread', because: 'no answer' } };
     expect(judge(seen).kind).toBe('unhealthy');
   });
 });

@@ -1,6 +1,6 @@
 import { answersOf } from '@moult/member-probe';
 import { type Consensus, judgeCluster, membersAskedTwice } from '@moult/member-probe/internal';
-import type { ClusterSeen, MembersSeen } from '../gather/seen.js';
+import type { ClusterObservation, ObservedMembers } from '../gather/observation.js';
 import { consensusOf } from './consensus.js';
 import { type ClusterHealth, defaultBounds, type HealthBounds, type MemberHealth } from './health.js';
 import { judgeMember } from './judge-member.js';
@@ -15,7 +15,7 @@ export interface MembersJudged {
 }
 
 /** Evaluates each member's health, without a verdict on the cluster. Pure. */
-export function judgeMembers(seen: MembersSeen, bounds: HealthBounds = defaultBounds): MembersJudged {
+export function judgeMembers(seen: ObservedMembers, bounds: HealthBounds = defaultBounds): MembersJudged {
   const names = namesOf(seen);
   const consensus = consensusOf(seen, names);
   const members = seen.members.map((report) => judgeMember(report, { seen, names, consensus, bounds }));
@@ -26,7 +26,7 @@ export function judgeMembers(seen: MembersSeen, bounds: HealthBounds = defaultBo
  * Evaluates the health of an observed cluster. Pure. Every voter must have been queried, must have responded itself, and must agree with
  * the others. Anything unknown counts as unhealthy.
  */
-export function judge(seen: ClusterSeen, bounds: HealthBounds = defaultBounds): ClusterHealth {
+export function judge(seen: ClusterObservation, bounds: HealthBounds = defaultBounds): ClusterHealth {
   const { names, consensus, members } = judgeMembers(seen, bounds);
   const twice = membersAskedTwice(members).map(({ kind, member: node, labels }) => ({ kind, node, labels }));
   return judgeCluster(members, {
@@ -39,7 +39,7 @@ export function judge(seen: ClusterSeen, bounds: HealthBounds = defaultBounds): 
 }
 
 /** Reports voters that were not queried, because their health is unknown. */
-function unasked(seen: MembersSeen, names: Names, { voters }: Consensus): readonly ClusterReason[] {
+function unasked(seen: ObservedMembers, names: Names, { voters }: Consensus): readonly ClusterReason[] {
   const facts = answersOf(seen);
   const answered = new Set(facts.map(({ self }) => self.nodeId));
   const peers = new Map(facts.flatMap(({ peers: all }) => all.map((peer) => [peer.id, peer])));
@@ -57,7 +57,10 @@ function unasked(seen: MembersSeen, names: Names, { voters }: Consensus): readon
  * Reports the voters that autopilot flags as unhealthy. Autopilot's report lags by seconds, so it makes only the cluster unhealthy, and
  * does not change the health of individual members. Upgrades skip this check, because their bake time covers it.
  */
-function autopilotReasons({ autopilot }: ClusterSeen, { voters }: Consensus): readonly ClusterReason[] {
+function autopilotReasons(
+  { autopilot }: ClusterObservation,
+  { voters }: Consensus,
+): readonly ClusterReason[] {
   if (autopilot.kind === 'unread') return [{ kind: 'autopilot-unread', because: autopilot.because }];
   const { servers } = autopilot.health;
   const doubted = voters.filter((voter) => !servers.some(({ name, healthy }) => name === voter && healthy));

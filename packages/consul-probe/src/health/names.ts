@@ -1,12 +1,12 @@
 import { answersOf } from '@moult/member-probe';
 import type { RaftServer } from '../client/raft.js';
-import type { MembersSeen, MemberFacts } from '../gather/seen.js';
+import type { ObservedMembers, MemberFacts } from '../gather/observation.js';
 
 /** Node names by Raft ID. */
 export type Names = ReadonlyMap<string, string>;
 
 /** Collects the node name of every Raft ID from all reports. A member that has just started may not know its peers' names yet. */
-export function namesOf(seen: MembersSeen): Names {
+export function namesOf(seen: ObservedMembers): Names {
   const names = new Map<string, string>();
   const facts = answersOf(seen);
   for (const { peers } of facts) for (const { id, node } of peers) if (node !== null) names.set(id, node);

@@ -11,7 +11,7 @@ export interface Sentinel {
 }
 
 /** The state of a sentinel in a member's own data. `behind`: the member has not applied the write yet, so the key's absence proves nothing. */
-export type SentinelSeen =
+export type ObservedSentinel =
   | { readonly kind: 'readable' }
   | { readonly kind: 'behind'; readonly appliedIndex: number; readonly needed: number }
   | { readonly kind: 'missing'; readonly appliedIndex: number }
@@ -41,7 +41,7 @@ export async function readSentinel(
   member: ConsulClient,
   sentinel: Sentinel,
   options: CallOptions = {},
-): Promise<SentinelSeen> {
+): Promise<ObservedSentinel> {
   const appliedIndex = (await member.agentSelf(options)).raft?.appliedIndex ?? 0;
   const { entries } = await member.readKey(sentinel.key, 'stale', options);
   return judgeSentinel(sentinel, appliedIndex, entries);
@@ -52,7 +52,7 @@ export function judgeSentinel(
   sentinel: Sentinel,
   appliedIndex: number,
   entries: readonly KeyValue[],
-): SentinelSeen {
+): ObservedSentinel {
   const entry = entries.find(({ key }) => key === sentinel.key);
   if (entry !== undefined) {
     const same = textOf(entry) === sentinel.value && entry.modifyIndex === sentinel.index;

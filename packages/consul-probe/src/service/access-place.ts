@@ -1,5 +1,5 @@
 import type { AccessContext } from '@moult/service';
-import { consulMember, consulTransport } from '../access/consul-api.js';
+import { connectToConsul, openConsulTransport } from '../access/consul-api.js';
 import type { ConsulAccessPlace } from '../access/demand-token.js';
 import { consulAcl } from '../client/acl.js';
 
@@ -8,8 +8,8 @@ export function placeOf({ description, reach, secrets, operators }: AccessContex
   return {
     servers: description.nodes.map(({ name }) => name),
     acl: async (server, token) =>
-      consulAcl(await consulTransport(reach, server), token === undefined ? {} : { token }),
-    version: async (server) => (await (await consulMember(reach, server)).agentSelf()).version,
+      consulAcl(await openConsulTransport(reach, server), token === undefined ? {} : { token }),
+    version: async (server) => (await (await connectToConsul(reach, server)).agentSelf()).version,
     secrets,
     operators,
   };

@@ -1,5 +1,5 @@
 import type { AdoptionSupport } from '@moult/service';
-import { consulMember } from '../access/consul-api.js';
+import { connectToConsul } from '../access/consul-api.js';
 import { rpcTlsOf } from '../access/rpc-tls.js';
 import { consulRules } from '../driver/rules.js';
 import { traitsOf } from '../driver/traits.js';
@@ -34,11 +34,11 @@ export const consulAdoption: AdoptionSupport = {
     { pattern: /\bconsul\b.*\bsnapshot["',\s]+restore\b/, says: 'restores a snapshot over the data' },
   ],
   rules: (seen, version) => consulRules(traitsOf(seen, { version, electionTimeoutMs })),
-  ping: async (connection, node, limits) => (await consulMember(connection, node)).statusLeader(limits),
-  memberName: async (connection, node) => (await (await consulMember(connection, node)).agentSelf()).node,
-  read: async (connection, node, key) => (await consulMember(connection, node)).readKey(key, 'default'),
+  ping: async (connection, node, limits) => (await connectToConsul(connection, node)).statusLeader(limits),
+  memberName: async (connection, node) => (await (await connectToConsul(connection, node)).agentSelf()).node,
+  read: async (connection, node, key) => (await connectToConsul(connection, node)).readKey(key, 'default'),
   health: async (connection) => {
-    const clients = await Promise.all(connection.nodes.map((node) => consulMember(connection, node)));
+    const clients = await Promise.all(connection.nodes.map((node) => connectToConsul(connection, node)));
     const { members, reasons } = judge(await look(clients, { now: connection.now }));
     return {
       members: members.map(({ member, numbers }) => ({
@@ -53,7 +53,7 @@ export const consulAdoption: AdoptionSupport = {
     // Skip checking the RPC port's certificate if the API uses HTTPS. By default both share one certificate, and Consul logs every RPC
     // connection that sends no request.
     if (api.scheme === 'https') return [];
-    const mode = rpcTlsOf(await (await consulMember(connection, name)).agentSelf());
+    const mode = rpcTlsOf(await (await connectToConsul(connection, name)).agentSelf());
     return mode === 'none' || mode === 'not-told' ? [] : [{ host: address, ...rpcWithTls }];
   },
   clientVariables: (urls, { scheme, host, name = host }) => ({

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { consulAccess } from '../access/consul-access.js';
 import { CommandFailed, type Rotation } from '@moult/service';
-import { certificatesFrom, operatorsOf } from './server-certificates.js';
+import { certificatesFrom, openOperatorSecrets } from './server-certificates.js';
 
 /**
  * SSM can recreate a parameter only this long after its deletion (ms).
@@ -26,7 +26,7 @@ export function replaceAuthority(afterDeletionMs: number = deletedMs): Rotation 
       ]),
     next,
     check: async (secrets, step, place) => {
-      const [first, ...more] = await outdated(await operatorsOf(secrets, place), step);
+      const [first, ...more] = await outdated(await openOperatorSecrets(secrets, place), step);
       if (first === undefined) return;
       throw CommandFailed.of(
         'applications-not-ready',
@@ -40,7 +40,7 @@ export function replaceAuthority(afterDeletionMs: number = deletedMs): Rotation 
     },
     write: async (secrets, step, place) => {
       const { description, now } = place;
-      const stores = { servers: secrets, operators: await operatorsOf(secrets, place) };
+      const stores = { servers: secrets, operators: await openOperatorSecrets(secrets, place) };
       return write(stores, step, {
         servers: description.nodes,
         certificates: certificatesFrom(now, description.environment),

@@ -1,7 +1,7 @@
 import { quoteForShell } from '@moult/member-probe/internal';
 import { formatNames } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type RotationContext } from '@moult/service';
-import { callerOf, consulMember, consulTransport } from '../access/consul-api.js';
+import { readOperatorToken, connectToConsul, openConsulTransport } from '../access/consul-api.js';
 import type { GossipMember } from '../client/agent.js';
 import { ask } from '../client/ask.js';
 
@@ -12,7 +12,7 @@ const deadlineMs = 30_000;
 export async function listMembers({
   reach,
 }: Pick<RotationContext, 'reach'>): Promise<readonly GossipMember[]> {
-  return (await consulMember(reach, reach.nodes[0] ?? '')).agentMembers();
+  return (await connectToConsul(reach, reach.nodes[0] ?? '')).agentMembers();
 }
 
 /** The client agents that have shut down in order. One that reboots looks the same as one that is gone for good. Pure. */
@@ -55,8 +55,8 @@ export async function removeAgents(names: readonly string[], context: RotationCo
     const because = `Only dead agents can be removed, and these are running or are servers: ${formatNames(needed)}.`;
     throw CommandFailed.of('invalid-input', 4, because);
   }
-  const { token = null } = await callerOf(reach);
-  const caller = { transport: await consulTransport(reach, reach.nodes[0] ?? ''), token, deadlineMs };
+  const { token = null } = await readOperatorToken(reach);
+  const caller = { transport: await openConsulTransport(reach, reach.nodes[0] ?? ''), token, deadlineMs };
   for (const name of names) {
     const isKnown = members.some((one) => one.name === name);
     if (isKnown)

@@ -2,12 +2,12 @@ import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { gunzipSync } from 'node:zlib';
-import { until } from '@moult/member-fixture';
+import { pollUntil } from '@moult/member-fixture';
 import { httpTransport } from '@moult/member-probe';
 import type { AccessContext, RestoreContext } from '@moult/service';
 import { beforeAll, expect, test, vi } from 'vitest';
 import { z } from 'zod';
-import { consulTransport } from '../access/consul-api.js';
+import { openConsulTransport } from '../access/consul-api.js';
 import { ensureAccessSecrets, operatorSecretNames, serverSecretNames } from '../access/secrets.js';
 import { consulAcl } from '../client/acl.js';
 import { ask, askFor } from '../client/ask.js';
@@ -74,7 +74,11 @@ auto_encrypt { allow_tls = true }`,
   const description = { environment, cluster: 'consul', nodes };
   const context = { description, reach, secrets, operators, now } as unknown as AccessContext;
   if (!isEmptied) await accessToConsul.enable(context, 'if-wanted');
-  const caller = { transport: await consulTransport(context.reach, 'consul-1'), token, deadlineMs: 10_000 };
+  const caller = {
+    transport: await openConsulTransport(context.reach, 'consul-1'),
+    token,
+    deadlineMs: 10_000,
+  };
   return {
     cluster,
     context,
@@ -132,7 +136,7 @@ async function restore({ context }: Environment): Promise<void> {
 }
 
 async function expectOwnTokensOnly({ context }: Environment): Promise<void> {
-  const transport = await consulTransport(context.reach, 'consul-1');
+  const transport = await openConsulTransport(context.reach, 'consul-1');
   const isValid = async (token = ''): Promise<boolean> =>
     (await consulAcl(transport, { token }).ownAccessor()) !== null;
   const own = await consulBackup.secrets(context);
@@ -171,7 +175,7 @@ test.each([
       token: files['token'] ?? '',
     });
     const write = () => client.writeKey({ key: 'shop/new', value: '2' }).catch(() => null);
-    expect(await until('the agent to write', write)).toBe('written');
+    expect(await pollUntil('the agent to write', write)).toBe('written');
     expect(await agent.said()).toContain('automatically upgraded to TLS');
     expect((await client.readPrefix('shop/', 'consistent')).entries).toHaveLength(2);
   },
@@ -221,7 +225,7 @@ test.each([
     const saved = await readMeshRoot(backup.snapshot);
     await recordMeshRoot(target.context.operators, isCurrent ? saved : null);
     const restoring = { ...target.context, ...backup, isOwnBackup: true };
-    const loaded = await until('the backup to load', () =>
+    const loaded = await pollUntil('the backup to load', () =>
       consulLoader.load(restoring, null).then(
         (warning) => ({ warning }),
         () => null,

@@ -1,6 +1,6 @@
 import type { BackupStores, BackupSupport, RestoreContext } from '@moult/service';
 import { z } from 'zod';
-import { callerOf, consulTransport } from '../access/consul-api.js';
+import { readOperatorToken, openConsulTransport } from '../access/consul-api.js';
 import { agentRules, moultRules, operatorRules, policyNames } from '../access/policies.js';
 import { operatorSecretNames, readAccessMode, serverSecretNames } from '../access/secrets.js';
 import { consulAcl } from '../client/acl.js';
@@ -25,14 +25,18 @@ export const consulBackup: BackupSupport = {
   // An upgraded server starts from the old version's Raft snapshot, which holds the same records as a backup.
   opensOlder: ({ serviceVersion }, version) => versionPath(serviceVersion, version).kind === 'allowed',
   save: async (connection, node) => {
-    const { token = null } = await callerOf(connection);
-    return takeSnapshot({ transport: await consulTransport(connection, node), token, deadlineMs: requestMs });
+    const { token = null } = await readOperatorToken(connection);
+    return takeSnapshot({
+      transport: await openConsulTransport(connection, node),
+      token,
+      deadlineMs: requestMs,
+    });
   },
   requiresLogin: async ({ secrets, operators }) => (await readAccessMode(secrets, operators)) !== 'off',
   secrets: async (stores) => {
     const { operators } = stores;
     const applications = await operators.read((await operators.list()).filter(isApplication));
-    return new Map([...(await ownTokens(stores)), ...applications]);
+    return new Map([...(await readOwnTokens(stores)), ...applications]);
   },
   issuedSecrets: [moult, operator],
   loader: consulLoader,
@@ -51,7 +55,7 @@ export const consulBackup: BackupSupport = {
 };
 
 /** The cluster's own tokens by secret name. Empty if ACLs are off. */
-async function ownTokens({ secrets, operators }: BackupStores): Promise<ReadonlyMap<string, string>> {
+async function readOwnTokens({ secrets, operators }: BackupStores): Promise<ReadonlyMap<string, string>> {
   if ((await readAccessMode(secrets, operators)) === 'off') return new Map();
   const present = await operators.list();
   const own = await operators.read([moult, operator].filter((name) => present.includes(name)));
@@ -66,7 +70,7 @@ async function replaceTokens(context: RestoreContext): Promise<void> {
   const { transport, token } = await openManager(context);
   if (token === null) return;
   const acl = consulAcl(transport, { token });
-  const stored = await ownTokens(context);
+  const stored = await readOwnTokens(context);
   for (const [name, policy, rules] of [
     [agent, policyNames.agents, agentRules(context.reach.nodes)],
     [moult, policyNames.moult, moultRules],

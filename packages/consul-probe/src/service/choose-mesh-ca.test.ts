@@ -1,4 +1,4 @@
-import { newKeptAuthority } from '@moult/member-probe/internal/certificates';
+import { createStoredAuthority } from '@moult/member-probe/internal/certificates';
 import { expect, test } from 'vitest';
 import { certificateOf } from '../access/secrets.js';
 import { chooseMeshCa, type MeshFacts } from './choose-mesh-ca.js';
@@ -6,7 +6,7 @@ import { toMeshRecord } from './mesh-record.js';
 
 async function createRoot(trustDomain: string, excludes?: string) {
   const validity = { notBefore: new Date(0), notAfter: new Date(1e13) };
-  const made = await newKeptAuthority('mesh', validity, excludes === undefined ? {} : { excludes });
+  const made = await createStoredAuthority('mesh', validity, excludes === undefined ? {} : { excludes });
   return { trustDomain, certificate: certificateOf(made) };
 }
 

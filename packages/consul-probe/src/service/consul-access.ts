@@ -15,7 +15,7 @@ const readyMs = 60_000;
 
 /** Application access to Consul: by token if servers require one, otherwise by client certificate. */
 export const accessToConsul: ApplicationAccess = {
-  isAsked: (place) => isAsked(placeOf(place)),
+  isAsked: (place) => requiresToken(placeOf(place)),
   issue: issueAccess,
   takesPolicy: true,
   list: async (operators) => (await consulAccess.list(operators)).map(describeGrant),
@@ -29,7 +29,7 @@ export const accessToConsul: ApplicationAccess = {
     const known = (await consulAccess.list(place.operators)).find((one) => one.name === name);
     if (known === undefined)
       return refused('No application has access under this name.', { command: 'access', args: 'list' });
-    if (await isAsked(placeOf(place)))
+    if (await requiresToken(placeOf(place)))
       await consulAccess.endTokens(placeOf(place), name, place.recordRevocation);
     else if (known.ends !== null && Date.parse(known.ends) > place.now) {
       const because = `Consul requires no token here, so this certificate allows access to every key until ${known.ends.slice(0, 10)}. It can be revoked once ACLs are enabled.`;
@@ -38,7 +38,7 @@ export const accessToConsul: ApplicationAccess = {
     return {
       kind: 'ended',
       says: `Consul's API refuses ${name} from now on, but its instance still has the gossip key.`,
-      steps: [...keySteps(place), ...(await rpcSteps(place))],
+      steps: [...keySteps(place), ...(await listRpcSteps(place))],
     };
   },
   logins: {
@@ -72,7 +72,7 @@ export const accessToConsul: ApplicationAccess = {
       const first = { ...place.reach, nodes: place.reach.nodes.slice(0, 1) };
       // Constrain the CA before any token exists with which an agent could request a certificate.
       if (await certifiesAgents(first)) await constrainMeshCa(place);
-      return when === 'now' ? { ...answer, steps: await rpcSteps(place) } : answer;
+      return when === 'now' ? { ...answer, steps: await listRpcSteps(place) } : answer;
     }
     if (!(await place.secrets.list()).includes(servers.authority))
       return refused(noCertificatesMessage, { command: 'upgrade' });
@@ -99,13 +99,13 @@ function keySteps({ description: { clients } }: AccessContext): readonly AccessS
  * The steps to enable TLS for RPC, if it is not required yet. Safety rule: only TLS, and not ACLs, stops an instance with the gossip key
  * from joining as a server.
  */
-async function rpcSteps({ secrets }: AccessContext): Promise<readonly AccessStep[]> {
+async function listRpcSteps({ secrets }: AccessContext): Promise<readonly AccessStep[]> {
   if ((await consulAccess.readRpcTls(secrets)) === 'require') return [];
   const says =
     'RPC does not require TLS yet, so an instance with the gossip key can join as a server. Require it';
   return [{ says, next: { command: 'renew-certificates', args: '--rpc-tls' } }];
 }
 
-async function isAsked({ servers: [first = ''], acl }: ConsulAccessPlace): Promise<boolean> {
+async function requiresToken({ servers: [first = ''], acl }: ConsulAccessPlace): Promise<boolean> {
   return (await acl(first)).asks();
 }

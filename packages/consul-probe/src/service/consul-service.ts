@@ -7,9 +7,9 @@ import { traitsOf } from '../driver/traits.js';
 import { snapshotFolder } from '../snapshot/store.js';
 import {
   apiPort,
-  callerOf,
-  consulMember,
-  consulTransport,
+  readOperatorToken,
+  connectToConsul,
+  openConsulTransport,
   operatorTokens,
   tokenOfPeople,
 } from '../access/consul-api.js';
@@ -86,15 +86,15 @@ export const consulLoopback: ServiceDefinition = {
     ...consulDriver({
       rules,
       nodes: connection.nodes,
-      connect: (node) => consulMember(connection, node),
+      connect: (node) => connectToConsul(connection, node),
       snapshots: snapshotFolder(snapshots, snapshotKey),
       now: connection.now,
       timing: connection,
     }),
     checkImage: async (node) => {
       const [transport, { token = null }] = await Promise.all([
-        consulTransport(connection, node),
-        callerOf(connection),
+        openConsulTransport(connection, node),
+        readOperatorToken(connection),
       ]);
       // Consul waits up to 7 s for a leader before it responds.
       return checkProviderFiles({ transport, token, deadlineMs: 10_000 }, connection, node);
@@ -114,7 +114,7 @@ export const consulLoopback: ServiceDefinition = {
   client: consulCommandLine,
   workload: async () => (await import('../workload/index.js')).workload,
   keyValue: async (connection, node) => {
-    const member = await consulMember(connection, node);
+    const member = await connectToConsul(connection, node);
     return {
       write: async (key, value, limits) => {
         if ((await member.writeKey({ key, value }, limits)) !== 'written')

@@ -1,11 +1,11 @@
 import type { AccessWanted, ClusterLayout } from '@moult/service';
-import type { AgentTold } from '../access/agent-configuration.js';
+import type { AgentInputs } from '../access/agent-configuration.js';
 import { type ConsulApplication, parseApplication } from '../access/applications.js';
 
 /** The server properties that determine an application's files. */
-export interface ServerSeen {
+export interface ObservedServer {
   /** How agents connect to the server. */
-  readonly called: Pick<AgentTold, 'tls' | 'version'>;
+  readonly called: Pick<AgentInputs, 'tls' | 'version'>;
   /** Whether the server issues agent certificates in exchange for tokens. If so, it also rejects requests without a token. */
   readonly certifies: boolean;
   readonly hasAcls: boolean;
@@ -14,7 +14,7 @@ export interface ServerSeen {
 /** The cluster that access is issued to. */
 interface Facts {
   readonly nodes: ClusterLayout['nodes'];
-  readonly server: ServerSeen;
+  readonly server: ObservedServer;
   /** The applications that have access. */
   readonly all: readonly ConsulApplication[];
   readonly now: number;
@@ -76,7 +76,7 @@ function findNameConflict(wanted: string, { nodes, all }: Facts): string | null 
 function findPolicyObstacle(
   { name, policy }: AccessWanted,
   known: ConsulApplication | undefined,
-  { hasAcls }: ServerSeen,
+  { hasAcls }: ObservedServer,
 ): string | null {
   if (policy === undefined) return null;
   if (!hasAcls) return 'This cluster has no ACLs, so it cannot enforce a policy.';

@@ -48,7 +48,7 @@ export async function writeGossipStage(
   gossip: Gossip,
 ): Promise<void> {
   if (to === null) return removeOthers(secrets, gossip);
-  if (from === null) return install(gossip, await newKey(secrets));
+  if (from === null) return install(gossip, await ensureNewKey(secrets));
   const name = to === 'new-key' ? copies.new : copies.old;
   const key = (await secrets.read([name])).get(name) ?? '';
   await install(gossip, key);
@@ -78,7 +78,7 @@ export async function readRotationKeyring(
 }
 
 /** Generates the new key once: a resumed rotation reuses it, because some agents may already have it. */
-async function newKey(secrets: Secrets): Promise<string> {
+async function ensureNewKey(secrets: Secrets): Promise<string> {
   const current = (await secrets.read([gossipKeyName])).get(gossipKeyName) ?? '';
   if ((await secrets.list()).includes(copies.new)) {
     const known = (await secrets.read([copies.new])).get(copies.new);

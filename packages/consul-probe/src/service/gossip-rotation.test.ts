@@ -12,13 +12,13 @@ const [begin, use] = [
   { from: null, to: 'both-keys' },
   { from: 'both-keys', to: 'new-key' },
 ];
-const typed = {
+const hints = {
   again: 'moult renew --undo',
   other: (command: string, args = '') => `moult ${command} ${args}`,
 };
 
 function toContext(place: AccessContext, more: Partial<RotationContext> = {}): RotationContext {
-  return { ...place, operators: () => Promise.resolve(place.operators), typed, ...more };
+  return { ...place, operators: () => Promise.resolve(place.operators), typed: hints, ...more };
 }
 
 test('the new key is not used until applications are ready, and the pause names the agents that are shut down', async () => {

@@ -1,7 +1,7 @@
 import { formatNames } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type Rotation, type RotationContext } from '@moult/service';
 import { listApplications } from '../access/applications.js';
-import { callerOf, consulTransport } from '../access/consul-api.js';
+import { readOperatorToken, openConsulTransport } from '../access/consul-api.js';
 import type { GossipMember } from '../client/agent.js';
 import { consulKeyring } from '../client/keyring.js';
 import { listLeftAgents, listMembers, refuseFailedAgents, removeAgents } from './away-agents.js';
@@ -28,8 +28,8 @@ export const gossipRotation: Rotation = {
     // A resumed stage is not checked again.
     refuseFailedAgents(await listMembers(context), context);
     const [next] = (await readRotationKeyring(secrets)) ?? [];
-    const transports = await Promise.all(reach.nodes.map((node) => consulTransport(reach, node)));
-    const caller = await callerOf(reach);
+    const transports = await Promise.all(reach.nodes.map((node) => openConsulTransport(reach, node)));
+    const caller = await readOperatorToken(reach);
     await writeGossipStage(secrets, step, { keyrings: transports.map((one) => consulKeyring(one, caller)) });
     // A server forgets the agents that have left when it is replaced, so they are named as soon as the key has changed.
     const away = step.from === null ? [] : listLeftAgents(await listMembers(context));

@@ -1,13 +1,13 @@
 import { readAuthority } from '@moult/member-probe/internal/certificates';
 import type { AccessContext, AccessGrant, AccessIssued, AccessRefused, AccessWanted } from '@moult/service';
-import type { AgentTold } from '../access/agent-configuration.js';
+import type { AgentInputs } from '../access/agent-configuration.js';
 import { type ConsulApplication, type IssuedTokens, issueTokens } from '../access/applications.js';
 import { consulAccess } from '../access/consul-access.js';
-import { consulMember } from '../access/consul-api.js';
+import { connectToConsul } from '../access/consul-api.js';
 import type { IssuingAuthority } from '../access/replace-authority.js';
 import { ConsulRefused } from '../client/refused.js';
 import { placeOf } from './access-place.js';
-import { decideApplication, type ServerSeen } from './decide-application.js';
+import { decideApplication, type ObservedServer } from './decide-application.js';
 import { gossipKeyName } from './gossip-key.js';
 import { readRotationKeyring } from './gossip-renewal.js';
 import { keyringFile } from './gossip-rotation.js';
@@ -86,9 +86,9 @@ async function checkMeshCa(context: AccessContext): Promise<AccessRefused | null
   );
 }
 
-async function observeServer(context: AccessContext): Promise<ServerSeen> {
+async function observeServer(context: AccessContext): Promise<ObservedServer> {
   const [name = ''] = context.description.nodes.map((node) => node.name);
-  const self = await (await consulMember(context.reach, name)).agentSelf();
+  const self = await (await connectToConsul(context.reach, name)).agentSelf();
   return {
     called: { tls: consulAccess.agentTlsOf(consulAccess.rpcTlsOf(self)), version: self.version },
     certifies: self.settings['AutoEncryptAllowTLS'] === true,
@@ -114,7 +114,7 @@ async function issuePair(
 }
 
 /** An application's credentials, and how its agent connects to servers. */
-interface Given extends Pick<AgentTold, 'tls' | 'version'> {
+interface Given extends Pick<AgentInputs, 'tls' | 'version'> {
   readonly tokens: IssuedTokens | null;
   /** The application's key and certificate; null if the servers issue its agent's certificate. */
   readonly pair: string | null;

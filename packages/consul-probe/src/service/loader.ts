@@ -1,10 +1,10 @@
 import { snapshotInMemory } from '@moult/member-probe/internal';
 import type { KeptState, OnlineLoader, RestoreContext, RestorePreview } from '@moult/service';
 import { operatorSecretNames } from '../access/secrets.js';
-import { agentMembers } from '../client/agent.js';
+import { listAgentMembers } from '../client/agent.js';
 import { ask, type Caller } from '../client/ask.js';
 import { consulKeyring } from '../client/keyring.js';
-import { statusLeader } from '../client/raft.js';
+import { readStatusLeader } from '../client/raft.js';
 import { receiveSnapshot } from '../client/snapshot.js';
 import { readAgentAddresses, readMeshRoot } from '../snapshot/contents.js';
 import { inspectSnapshot } from '../snapshot/inspect.js';
@@ -64,7 +64,7 @@ async function findCa(
   const attempts = await Promise.allSettled(
     reach.nodes.map(async (node) => {
       const caller = await openManager({ ...stores, reach }, node);
-      return { caller, hasLeader: (await statusLeader(caller, {})) !== null };
+      return { caller, hasLeader: (await readStatusLeader(caller, {})) !== null };
     }),
   );
   const servers = attempts.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
@@ -150,7 +150,7 @@ async function selectCa(
  */
 async function joinAgents(context: RestoreContext): Promise<void> {
   const servers = await Promise.all(context.reach.nodes.map((node) => openManager(context, node)));
-  const pools = await Promise.all(servers.map((caller) => agentMembers(caller, {})));
+  const pools = await Promise.all(servers.map((caller) => listAgentMembers(caller, {})));
   if (pools.every((pool) => pool.some(({ role, status }) => role === 'client' && status === 'alive'))) return;
   const own = context.description.nodes.map(({ serviceAddress }) => serviceAddress);
   const agents = (await readAgentAddresses(context.snapshot)).filter((address) => !own.includes(address));

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { connect } from 'node:net';
-import { until } from '@moult/member-fixture';
+import { pollUntil } from '@moult/member-fixture';
 import type { AccessContext } from '@moult/service';
 import { expect, test } from 'vitest';
 import { demandToken } from '../access/demand-token.js';
@@ -26,7 +26,7 @@ test('deleted tokens are detected, and created again with the one that remains',
     },
   } as unknown as AccessContext;
   expect(await consulLogins.list(context)).toEqual([]);
-  await until('access control', () => demandToken(placeOf(context), 'if-wanted').catch(() => null));
+  await pollUntil('access control', () => demandToken(placeOf(context), 'if-wanted').catch(() => null));
   const stored = await consulLogins.list(context);
   const tryAll = () => Promise.all(stored.map((login) => login.isAccepted('consul-1')));
   expect(await tryAll()).toEqual([true, true, true, true]);

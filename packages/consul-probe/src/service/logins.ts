@@ -7,7 +7,7 @@ import {
   tryParseJson,
 } from '@moult/service';
 import { z } from 'zod';
-import { apiPort, consulTransport } from '../access/consul-api.js';
+import { apiPort, openConsulTransport } from '../access/consul-api.js';
 import { agentRules, moultRules, operatorRules, policyNames } from '../access/policies.js';
 import { operatorSecretNames, serverSecretNames } from '../access/secrets.js';
 import type { ConsulAcl } from '../client/acl.js';
@@ -92,7 +92,7 @@ const bootstrapped = z.object({ AccessorID: z.string(), SecretID: z.string() });
 /** Creates the tokens with a temporary management token, because no stored one may do so. */
 async function createAfterBootstrap(context: LoginResetContext, tokens: readonly Token[]): Promise<void> {
   const { reach, description, responding } = context;
-  const address = await consulClient(await consulTransport(reach, responding[0] ?? '')).statusLeader();
+  const address = await consulClient(await openConsulTransport(reach, responding[0] ?? '')).statusLeader();
   const leader = description.nodes.find(({ serviceAddress }) => address?.startsWith(`${serviceAddress}:`));
   if (leader === undefined) throw new Error('the servers have no leader');
   const temporary = bootstrapped.parse(tryParseJson(await runOnNode(reach, leader.name, bootstrapScript)));

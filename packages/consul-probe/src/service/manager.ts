@@ -1,5 +1,5 @@
 import type { AccessContext } from '@moult/service';
-import { consulTransport } from '../access/consul-api.js';
+import { openConsulTransport } from '../access/consul-api.js';
 import { readAccessMode, serverSecretNames } from '../access/secrets.js';
 import type { Caller } from '../client/ask.js';
 
@@ -17,5 +17,5 @@ export async function openManager(
   const { first } = serverSecretNames;
   const hasTokens = (await readAccessMode(secrets, operators)) !== 'off';
   const token = hasTokens ? ((await secrets.read([first])).get(first) ?? null) : null;
-  return { transport: await consulTransport(reach, node), token, deadlineMs: requestMs };
+  return { transport: await openConsulTransport(reach, node), token, deadlineMs: requestMs };
 }

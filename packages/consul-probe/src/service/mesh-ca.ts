@@ -1,4 +1,4 @@
-import { excludesDomain, newKeptAuthority } from '@moult/member-probe/internal/certificates';
+import { excludesDomain, createStoredAuthority } from '@moult/member-probe/internal/certificates';
 import {
   type AccessContext,
   type ClusterConnection,
@@ -9,13 +9,13 @@ import {
   type RotationContext,
   type SecretStore,
 } from '@moult/service';
-import { callerOf, consulMember, consulTransport } from '../access/consul-api.js';
+import { readOperatorToken, connectToConsul, openConsulTransport } from '../access/consul-api.js';
 import { type ConsulAuthority, consulAuthority } from '../client/authority.js';
 import { ConsulRefused } from '../client/refused.js';
 import type { MeshRoot } from '../snapshot/contents.js';
 import { openManager } from './manager.js';
 import { recordMeshRoot } from './mesh-record.js';
-import { leewayMs, operatorsOf } from './server-certificates.js';
+import { leewayMs, openOperatorSecrets } from './server-certificates.js';
 
 /** The validity of the service mesh CA (ms). Nothing rotates it on a schedule, so it must outlive the cluster. */
 const validMs = 100 * 365 * 86_400_000;
@@ -34,7 +34,7 @@ export function isConstrained({ certificate }: Pick<MeshRoot, 'certificate'>, en
 /** Whether any of these servers issues certificates to agents, in exchange for a token. */
 export async function certifiesAgents(reach: ClusterConnection, token?: string | null): Promise<boolean> {
   const servers = await Promise.all(
-    reach.nodes.map(async (node) => (await consulMember(reach, node, token)).agentSelf()),
+    reach.nodes.map(async (node) => (await connectToConsul(reach, node, token)).agentSelf()),
   );
   return servers.some(({ settings }) => settings['AutoEncryptAllowTLS'] === true);
 }
@@ -90,7 +90,7 @@ async function createMeshCa(
   now: number,
 ): Promise<{ readonly certificate: string; readonly key: string }> {
   const validity = { notBefore: new Date(now - leewayMs), notAfter: new Date(now + validMs) };
-  const made = await newKeptAuthority('moult consul agents', validity, {
+  const made = await createStoredAuthority('moult consul agents', validity, {
     ...(environment !== null && { excludes: `${environment}.consul` }),
     uri: `spiffe://${trustDomain}`,
   });
@@ -114,7 +114,10 @@ export const meshCaRotation: Rotation = {
     const needsConstraints = isConstrained(root, environment) || (await certifiesAgents(context.reach));
     const next = await createMeshCa(root, needsConstraints ? environment : null, context.now);
     await authority.replace(next);
-    await recordMeshRoot(await operatorsOf(secrets, context), { ...root, certificate: next.certificate });
+    await recordMeshRoot(await openOperatorSecrets(secrets, context), {
+      ...root,
+      certificate: next.certificate,
+    });
     return 'unchanged';
   },
   says: () => 'the service mesh CA has a new key',
@@ -131,7 +134,7 @@ async function openRotatable(
   secrets: SecretStore,
   context: RotationContext,
 ): Promise<{ readonly authority: ConsulAuthority; readonly root: MeshRoot }> {
-  const operators = await operatorsOf(secrets, context);
+  const operators = await openOperatorSecrets(secrets, context);
   const authority = await openAuthority({ reach: context.reach, secrets, operators });
   const root = await authority.current();
   if (root === null) throw CommandFailed.of('not-supported', 4, 'This cluster has no service mesh CA.');
@@ -146,9 +149,12 @@ export const meshCaConstraints: DataProtection = {
   risk: "the CA that certifies agents lacks name constraints, so an application's token can obtain a server's certificate",
   command: { name: 'renew-certificates', args: '--mesh-ca' },
   check: async (connection, node) => {
-    const { settings, datacenter } = await (await consulMember(connection, node)).agentSelf();
+    const { settings, datacenter } = await (await connectToConsul(connection, node)).agentSelf();
     if (settings['AutoEncryptAllowTLS'] !== true) return 'present';
-    const authority = consulAuthority(await consulTransport(connection, node), await callerOf(connection));
+    const authority = consulAuthority(
+      await openConsulTransport(connection, node),
+      await readOperatorToken(connection),
+    );
     const root = await authority.current().catch(() => null);
     if (root === null) return 'unknown';
     return isConstrained(root, datacenter) ? 'present' : 'missing';

@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { until } from '@moult/member-fixture';
+import { pollUntil } from '@moult/member-fixture';
 import type { RebuildContext } from '@moult/service';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
-import { consulTransport } from '../access/consul-api.js';
+import { openConsulTransport } from '../access/consul-api.js';
 import { moultRules, policyNames } from '../access/policies.js';
 import { operatorSecretNames } from '../access/secrets.js';
 import { consulAcl } from '../client/acl.js';
@@ -35,7 +35,7 @@ test('a server that is rebuilt before its failure is detected can register with 
     secrets: () => Promise.resolve(new Map<string, string>()),
     operatorOnly: () => Promise.resolve(new Map(Object.entries(tokens))),
   };
-  const caller = { transport: await consulTransport(connection, leader.node), token, deadlineMs: 10_000 };
+  const caller = { transport: await openConsulTransport(connection, leader.node), token, deadlineMs: 10_000 };
   const acl = consulAcl(caller.transport, { token });
   await acl.setPolicy({ name: policyNames.moult, rules: moultRules });
   await acl.makeToken({ policy: policyNames.moult, secret: own });
@@ -43,7 +43,7 @@ test('a server that is rebuilt before its failure is detected can register with 
     const nodes = await askFor(caller, { method: 'GET', path: '/v1/catalog/nodes' }, catalog);
     return nodes.find(({ Node }) => Node === name)?.ID ?? null;
   };
-  await until('the old server to register', readId);
+  await pollUntil('the old server to register', readId);
 
   await old.kill();
   const context = { connection, node: { name, serviceAddress } as RebuildContext['node'] };

@@ -1,8 +1,8 @@
 import type { Rebuild } from '@moult/service';
-import { callerOf, consulTransport } from '../access/consul-api.js';
+import { readOperatorToken, openConsulTransport } from '../access/consul-api.js';
 import { operatorSecretNames } from '../access/secrets.js';
 import { ask } from '../client/ask.js';
-import { raftPeers } from '../client/raft.js';
+import { readRaftPeers } from '../client/raft.js';
 
 /** The deadline of a membership change, which waits for the quorum (ms). */
 const deadlineMs = 8_000;
@@ -15,9 +15,9 @@ export const consulRebuild: Rebuild = {
   needs: 'quorum',
   remove: async ({ connection, node }) => {
     const [other = ''] = connection.nodes;
-    const { token = null } = await callerOf(connection);
-    const caller = { transport: await consulTransport(connection, other), token, deadlineMs };
-    const members = await raftPeers(caller, 'leader', {});
+    const { token = null } = await readOperatorToken(connection);
+    const caller = { transport: await openConsulTransport(connection, other), token, deadlineMs };
+    const members = await readRaftPeers(caller, 'leader', {});
     const old = members.find(({ address }) => address.startsWith(`${node.serviceAddress}:`));
     if (old !== undefined) {
       // Remove the server from gossip first, or the leader would add it to Raft again.

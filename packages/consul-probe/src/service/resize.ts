@@ -2,7 +2,7 @@ import { MemberSilent } from '@moult/member-probe';
 import { runOnNode } from '@moult/member-probe/internal';
 import { deleteOtherNodeSecrets } from '@moult/member-probe/internal/certificates';
 import type { ClusterConnection, RebuildContext, Resize } from '@moult/service';
-import { callerOf, consulMember, consulTransport } from '../access/consul-api.js';
+import { readOperatorToken, connectToConsul, openConsulTransport } from '../access/consul-api.js';
 import { agentRules, policyNames } from '../access/policies.js';
 import { operatorSecretNames, readAuthorities, serverSecretNames, signingOf } from '../access/secrets.js';
 import { consulAcl } from '../client/acl.js';
@@ -57,21 +57,22 @@ export const consulResize: Resize = {
 /** Narrows the other members to one that responds and has a leader. */
 async function chooseReachable({ connection, node }: RebuildContext): Promise<RebuildContext> {
   const replies = connection.nodes.map(async (name) => {
-    if ((await (await consulMember(connection, name)).statusLeader()) === null) throw new Error('no leader');
+    if ((await (await connectToConsul(connection, name)).statusLeader()) === null)
+      throw new Error('no leader');
     return { connection: { ...connection, nodes: [name] }, node };
   });
   return Promise.any(replies).catch(() => Promise.reject(new Error('no other server reports a leader')));
 }
 
 async function isAlive({ connection, node }: RebuildContext): Promise<boolean> {
-  const members = await (await consulMember(connection, connection.nodes[0] ?? '')).agentMembers();
+  const members = await (await connectToConsul(connection, connection.nodes[0] ?? '')).agentMembers();
   return members.some(({ name, status }) => name === node.name && status === 'alive');
 }
 
 /** Makes a server leave gracefully and exit. Moult's own token lacks `agent:write`. */
 async function leave({ connection, node }: RebuildContext): Promise<void> {
   const token = (await connection.operatorOnly?.())?.get(management) ?? null;
-  const caller = { transport: await consulTransport(connection, node.name), token, deadlineMs };
+  const caller = { transport: await openConsulTransport(connection, node.name), token, deadlineMs };
   await ask(caller, { method: 'PUT', path: '/v1/agent/leave' }).catch((error: unknown) => {
     if (!(error instanceof MemberSilent)) throw error;
   });
@@ -79,6 +80,9 @@ async function leave({ connection, node }: RebuildContext): Promise<void> {
 
 /** Updates the policy of the servers' agent token, which names each server. */
 async function authorizeServers(connection: ClusterConnection, servers: readonly string[]): Promise<void> {
-  const acl = consulAcl(await consulTransport(connection, servers[0] ?? ''), await callerOf(connection));
+  const acl = consulAcl(
+    await openConsulTransport(connection, servers[0] ?? ''),
+    await readOperatorToken(connection),
+  );
   if (await acl.isOn()) await acl.setPolicy({ name: policyNames.agents, rules: agentRules(servers) });
 }

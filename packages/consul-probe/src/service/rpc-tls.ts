@@ -1,8 +1,8 @@
 import { consulAccess } from '../access/consul-access.js';
 import type { RpcTls } from '../access/rpc-tls.js';
 import { CommandFailed, type RotationContext, type Rotation } from '@moult/service';
-import { consulMember } from '../access/consul-api.js';
-import { operatorsOf, renewServerCertificates } from './server-certificates.js';
+import { connectToConsul } from '../access/consul-api.js';
+import { openOperatorSecrets, renewServerCertificates } from './server-certificates.js';
 
 type Stage = 'rpc-accept' | 'rpc-use' | 'rpc-require';
 
@@ -69,7 +69,7 @@ function stageNamed(name: string): Stage {
 /** Rejects unless every server has applied the current RPC TLS mode. One that has not could not talk to the others after the next stage. */
 async function requireAppliedMode(wanted: RpcTls, { reach }: RotationContext): Promise<void> {
   const asked = reach.nodes.map(async (node) => {
-    const does = consulAccess.rpcTlsOf(await (await consulMember(reach, node)).agentSelf());
+    const does = consulAccess.rpcTlsOf(await (await connectToConsul(reach, node)).agentSelf());
     return does === wanted ? [] : [{ node, does }];
   });
   const unfit = (await Promise.all(asked)).flat();
@@ -94,8 +94,8 @@ async function requireAgentCertificates(
   place: RotationContext,
 ): Promise<void> {
   const [first = ''] = place.reach.nodes;
-  const members = await (await consulMember(place.reach, first)).agentMembers();
-  const applications = await consulAccess.list(await operatorsOf(secrets, place));
+  const members = await (await connectToConsul(place.reach, first)).agentMembers();
+  const applications = await consulAccess.list(await openOperatorSecrets(secrets, place));
   const [one, ...more] = consulAccess.agentsWithoutCertificate(members, applications, place.now);
   if (one === undefined) return;
   throw CommandFailed.of(

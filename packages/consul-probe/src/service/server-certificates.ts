@@ -3,7 +3,7 @@ import type { Certificates } from '../access/secrets.js';
 import { consulAccess } from '../access/consul-access.js';
 import {
   extendKeptAuthority,
-  newKeptAuthority,
+  createStoredAuthority,
   readAuthority,
   type Validity,
 } from '@moult/member-probe/internal/certificates';
@@ -21,7 +21,7 @@ export function certificatesFrom(now: number, environment: string): Certificates
     notAfter: new Date(now + certificateMs),
   };
   return {
-    newAuthority: () => newKeptAuthority('moult consul clients', validity),
+    newAuthority: () => createStoredAuthority('moult consul clients', validity),
     extend: (signing) => extendKeptAuthority(signing, validity),
     issue: async (signing, { name, serviceAddress }) =>
       (await readAuthority(signing)).issue(
@@ -42,7 +42,7 @@ export function certificatesFrom(now: number, environment: string): Certificates
 /** Issues new certificates for all servers, which read them at startup. The old ones stay valid. */
 export async function renewServerCertificates(servers: SecretStore, place: RotationContext): Promise<void> {
   const { description, now } = place;
-  const stores = { servers, operators: await operatorsOf(servers, place) };
+  const stores = { servers, operators: await openOperatorSecrets(servers, place) };
   const certificates = certificatesFrom(now, description.environment);
   await consulAccess.renewCertificates(stores, description.nodes, certificates);
 }
@@ -51,7 +51,7 @@ export async function renewServerCertificates(servers: SecretStore, place: Rotat
  * The store of operator-only secrets.
  * @throws {CommandFailed} (1) if the caller may not read it.
  */
-export async function operatorsOf(
+export async function openOperatorSecrets(
   secrets: Pick<SecretStore, 'path'>,
   { operators }: Pick<RotationContext, 'operators'>,
 ): Promise<SecretStore> {

@@ -3,7 +3,7 @@ import { consulClient } from '../client/client.js';
 import { consulKeyring, type GossipRing } from '../client/keyring.js';
 import type { GossipMember } from '../client/agent.js';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
-import { callerOf, consulTransport } from '../access/consul-api.js';
+import { readOperatorToken, openConsulTransport } from '../access/consul-api.js';
 import { formatConsulCommand } from './server-commands.js';
 import type { ClusterConnection, SharedSecret, SharedSecretAnswer } from '@moult/service';
 
@@ -15,11 +15,11 @@ export const sharedGossipKey: SharedSecret = {
 };
 
 async function askKey(reach: ClusterConnection): Promise<SharedSecretAnswer> {
-  const caller = await callerOf(reach);
+  const caller = await readOperatorToken(reach);
   const reasons: string[] = [];
   for (const node of reach.nodes) {
     try {
-      const transport = await consulTransport(reach, node);
+      const transport = await openConsulTransport(reach, node);
       const alive = countServers(await consulClient(transport, caller).agentMembers());
       // Safety rule: a server that started with a different key sees no peers, and would report the wrong key.
       if (alive * 2 > reach.nodes.length) return keyInUse(await consulKeyring(transport, caller).rings());

@@ -1,6 +1,6 @@
 import { consulAccess } from '../access/consul-access.js';
 import { placeOf } from './access-place.js';
-import { operatorsOf, renewServerCertificates } from './server-certificates.js';
+import { openOperatorSecrets, renewServerCertificates } from './server-certificates.js';
 import type { RotationContext, Rotation } from '@moult/service';
 
 /** The stage of a credential rotation at which servers use the new certificates and tokens, and still accept the old ones. */
@@ -19,7 +19,7 @@ export function withTokens(gossip: Rotation): Rotation {
     ...gossip,
     check: async (secrets, step, place) => {
       // Safety rule: a caller who cannot see which applications have access changes no gossip key.
-      await operatorsOf(secrets, place);
+      await openOperatorSecrets(secrets, place);
       await gossip.check?.(secrets, step, place);
     },
     next: (from, direction) => {
@@ -30,14 +30,14 @@ export function withTokens(gossip: Rotation): Rotation {
       const isAsked = (await consulAccess.readMode(secrets)) === 'deny';
       if (to === stage) {
         await renewServerCertificates(secrets, place);
-        if (isAsked) await consulAccess.storeTokens(await tokensOf(secrets, place), 'new');
+        if (isAsked) await consulAccess.storeTokens(await openTokens(secrets, place), 'new');
         return 'changed';
       }
       // A rollback does not restore the old server certificates, because the new ones are signed by the same CA and remain valid.
       if (from === stage && to !== null)
-        return isAsked ? consulAccess.storeTokens(await tokensOf(secrets, place), 'old') : 'unchanged';
+        return isAsked ? consulAccess.storeTokens(await openTokens(secrets, place), 'old') : 'unchanged';
       const written = await gossip.write(secrets, { from: from === stage ? before : from, to }, place);
-      if (to === null && isAsked) await consulAccess.settleTokens(await tokensOf(secrets, place));
+      if (to === null && isAsked) await consulAccess.settleTokens(await openTokens(secrets, place));
       return written;
     },
     says: (at) =>
@@ -47,10 +47,10 @@ export function withTokens(gossip: Rotation): Rotation {
   };
 }
 
-async function tokensOf(
+async function openTokens(
   secrets: Parameters<Rotation['write']>[0],
   place: RotationContext,
 ): Promise<ReturnType<typeof placeOf>> {
   const { description, reach, now } = place;
-  return placeOf({ description, reach, secrets, operators: await operatorsOf(secrets, place), now });
+  return placeOf({ description, reach, secrets, operators: await openOperatorSecrets(secrets, place), now });
 }

@@ -6,7 +6,7 @@ import { extract } from 'tar-stream';
 const sliceBytes = 64 * 1024;
 
 /** Streams one file of a verified snapshot. */
-export async function* fileOf(snapshot: Uint8Array, name: string): AsyncGenerator<Uint8Array> {
+export async function* streamFile(snapshot: Uint8Array, name: string): AsyncGenerator<Uint8Array> {
   const slices = Array.from({ length: Math.ceil(snapshot.byteLength / sliceBytes) }, (_, at) =>
     snapshot.subarray(at * sliceBytes, (at + 1) * sliceBytes),
   );

@@ -2,7 +2,7 @@ import { Readable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { Decoder } from '@msgpack/msgpack';
 import { z } from 'zod';
-import { fileOf } from './archive-file.js';
+import { streamFile } from './archive-file.js';
 import { recordTypes, selectRecords } from './records.js';
 
 /** A session in a snapshot. */
@@ -45,7 +45,7 @@ async function visitRecords(
   snapshot: Uint8Array,
   visit: (type: number, record: Buffer) => void,
 ): Promise<void> {
-  const selected = selectRecords(fileOf(snapshot, 'state.bin'), (type, record) => {
+  const selected = selectRecords(streamFile(snapshot, 'state.bin'), (type, record) => {
     if (type !== 'header') visit(type, record);
     return false;
   });

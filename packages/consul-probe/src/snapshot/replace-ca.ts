@@ -4,7 +4,7 @@ import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import { pack } from 'tar-stream';
 import { z } from 'zod';
-import { fileOf } from './archive-file.js';
+import { streamFile } from './archive-file.js';
 import { recordTypes, selectRecords } from './records.js';
 
 const caTypes: ReadonlySet<number | 'header'> = new Set([
@@ -15,7 +15,7 @@ const caTypes: ReadonlySet<number | 'header'> = new Set([
 
 /** Reads the records of the CA that certifies agents and services from a verified snapshot. They hold private keys. Empty if it has no CA. */
 export function readCa(snapshot: Uint8Array): Promise<Uint8Array> {
-  return buffer(selectRecords(fileOf(snapshot, 'state.bin'), (type) => caTypes.has(type)));
+  return buffer(selectRecords(streamFile(snapshot, 'state.bin'), (type) => caTypes.has(type)));
 }
 
 /**
@@ -30,14 +30,14 @@ export async function replaceCa(
   const isKept = (type: number | 'header', record: Buffer): boolean =>
     type === recordTypes.token ? !revoked.some((accessor) => record.includes(accessor)) : !caTypes.has(type);
   const state = async function* (): AsyncGenerator<Uint8Array> {
-    yield* selectRecords(fileOf(snapshot, 'state.bin'), isKept);
+    yield* selectRecords(streamFile(snapshot, 'state.bin'), isKept);
     yield ca;
   };
   // Measure the new state in a first pass, because the tar header must give its size before its content.
   const { size, sum } = await measure(state());
   const before = z
     .looseObject({})
-    .parse(JSON.parse((await buffer(fileOf(snapshot, 'meta.json'))).toString()));
+    .parse(JSON.parse((await buffer(streamFile(snapshot, 'meta.json'))).toString()));
   const meta = JSON.stringify({ ...before, Size: size });
   const archive = pack();
   const write = async (): Promise<void> => {

@@ -112,11 +112,11 @@ export class CertifiedCluster {
 
   get place(): RotationContext {
     const operators = this.operators as unknown as SecretStore;
-    const typed = { other: (command: string, args = '') => `npx infra-v3 ${command} ${args}`.trim() };
+    const hints = { other: (command: string, args = '') => `npx infra-v3 ${command} ${args}`.trim() };
     return {
       description,
       now,
-      typed,
+      typed: hints,
       operators: () => Promise.resolve(operators),
     } as unknown as RotationContext;
   }
@@ -128,7 +128,7 @@ export class CertifiedCluster {
   everyServerStarts(): void {
     for (const { name } of nodes) {
       this.#start(name, this.servers.get(authority));
-      this.#look();
+      this.#observe();
     }
   }
 
@@ -146,11 +146,11 @@ export class CertifiedCluster {
     this.#start(one?.name ?? '', this.servers.get(authority));
     this.#start(other?.name ?? '', this.#before);
     this.#before = this.servers.get(authority);
-    this.#look();
+    this.#observe();
     if (this.writes === this.killedAt) throw new Killed();
   }
 
-  #look(): void {
+  #observe(): void {
     for (const [one, files] of this.has)
       for (const [other, theirs] of this.has)
         if (!accepts(files, theirs)) this.refused.add(`${one} refuses ${other} after write ${this.writes}`);
@@ -167,7 +167,7 @@ export class CertifiedCluster {
     const subject = { name: 'shop', dns: [], ips: [], uses: ['client'] } as const;
     this.has.set('shop', { trusts: trusted, shows: await (await readAuthority(signing)).issue(subject) });
     this.issued += 1;
-    this.#look();
+    this.#observe();
   }
 
   /** Runs the stages in order, as the command does, and issues access when a stage requires it. */

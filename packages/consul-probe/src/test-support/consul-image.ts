@@ -1,4 +1,4 @@
-import { fixtureImage, type PinnedPackage } from '@moult/member-fixture';
+import { ensureFixtureImage, type PinnedPackage } from '@moult/member-fixture';
 
 /** Consul as Debian bullseye has it, and the C library it was linked against. */
 const packages: readonly PinnedPackage[] = [
@@ -21,5 +21,5 @@ export const consulVersion = '1.8.7';
 
 /** The tag of an image with nothing but Consul and the C library in it. */
 export function consulImage(): Promise<string> {
-  return fixtureImage({ name: 'consul-fixture', packages, program: '/usr/bin/consul' });
+  return ensureFixtureImage({ name: 'consul-fixture', packages, program: '/usr/bin/consul' });
 }

@@ -1,7 +1,7 @@
 import { createServer } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { newKeptAuthority } from '@moult/member-probe/internal/certificates';
+import { createStoredAuthority } from '@moult/member-probe/internal/certificates';
 import type { AccessContext, AccessIssued, SecretStore } from '@moult/service';
 import { onTestFinished } from 'vitest';
 import { accessToConsul } from '../service/consul-access.js';
@@ -90,7 +90,7 @@ export async function cluster(
   certifies = false,
 ): Promise<{ readonly place: AccessContext; readonly tokens: Set<string>; readonly own: Own }> {
   const tokens = new Set(['t-orders', 't-shop']);
-  const kept = await newKeptAuthority('servers', { notBefore: new Date(0), notAfter: new Date(1e13) });
+  const kept = await createStoredAuthority('servers', { notBefore: new Date(0), notAfter: new Date(1e13) });
   const own: Own = {
     root: kept.slice(kept.indexOf('-----BEGIN CERT')),
     provider: 'consul',

@@ -1,6 +1,6 @@
 import { readVersion } from '@moult/member-probe';
 import { compareVersions, rowAbout, type Version } from '@moult/member-probe/internal';
-import type { Ruling, WayBack } from '@moult/rolling-upgrade/internal';
+import type { Ruling, DowngradeQuery } from '@moult/rolling-upgrade/internal';
 import { longTermStops, stops, versionRows } from './rows.js';
 
 /**
@@ -96,7 +96,7 @@ function nextLongTerm(old: Version): number | null {
  * Whether a rollback is allowed. A rollback to an older Consul never is, even in a mixed cluster, because it may be unable to read the
  * newer data. The operator must restore the copy that the upgrade took; see docs/services/consul.md.
  */
-export function wayBack({ from, to, spread }: WayBack): Ruling {
+export function wayBack({ from, to, spread }: DowngradeQuery): Ruling {
   const [now, then] = [readVersion(from), readVersion(to)];
   if (now === null || then === null) return refused(`"${now === null ? from : to}" is not a version`);
   if (compareVersions(then, now) >= 0) return { kind: 'allowed' };

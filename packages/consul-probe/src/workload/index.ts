@@ -1,7 +1,7 @@
-import { http2Transport, keepAliveTransport, overTls } from '@moult/member-probe/internal/workload';
+import { http2Transport, keepAliveTransport, startTls } from '@moult/member-probe/internal/workload';
 import type { ClusterConnection, Workload, WorkloadConnection } from '@moult/service';
 import { consulClient } from '../client/client.js';
-import { apiPort, callerOf, consulMember } from '../access/consul-api.js';
+import { apiPort, readOperatorToken, connectToConsul } from '../access/consul-api.js';
 import { type ConnectConsul, consulQuorumProbe, consulTarget } from './traffic.js';
 
 /** The port of the API for applications, with TLS. */
@@ -11,7 +11,7 @@ function asOperator(connection: ClusterConnection): ConnectConsul {
   return async (node) =>
     consulClient(
       keepAliveTransport(node, await connection.forward(node, apiPort)),
-      await callerOf(connection),
+      await readOperatorToken(connection),
     );
 }
 
@@ -23,7 +23,7 @@ function asApplication({ credentials, dial }: NonNullable<WorkloadConnection['ap
   const { token = '', 'ca.pem': ca = '' } = credentials;
   return async (node) => {
     const tls = { ca, servername: node, ALPNProtocols: ['h2'] };
-    return consulClient(http2Transport(node, await overTls(await dial(node, applicationPort), tls)), {
+    return consulClient(http2Transport(node, await startTls(await dial(node, applicationPort), tls)), {
       token,
     });
   };
@@ -41,7 +41,7 @@ export const workload: Workload = {
     ),
   quorumProbe: (node, connection) => consulQuorumProbe(node, asOperator(connection)),
   identify: async (node, connection, limits) => {
-    const { nodeId, version } = await (await consulMember(connection, node)).agentSelf(limits);
+    const { nodeId, version } = await (await connectToConsul(connection, node)).agentSelf(limits);
     return { nodeId, version };
   },
 };

@@ -150,11 +150,11 @@ describe('a Consul member’s quorum sample', () => {
         ? { status: 200, body: self(node) }
         : { status: 200, body: { Servers: [server('consul-1', voter), server('consul-2', true, true)] } },
     );
-  const look = (client: ConsulClient): Promise<unknown> =>
+  const observe = (client: ConsulClient): Promise<unknown> =>
     consulQuorumProbe('consul-1', () => Promise.resolve(client)).look(never);
 
   test('is its own term, last index, role and leader', async () => {
-    expect(await look(member('consul-1', true))).toEqual({
+    expect(await observe(member('consul-1', true))).toEqual({
       kind: 'ok',
       result: {
         term: 6,
@@ -166,10 +166,10 @@ describe('a Consul member’s quorum sample', () => {
         spoken: null,
       },
     });
-    expect(await look(member('consul-1', false))).toMatchObject({ result: { role: 'learner' } });
+    expect(await observe(member('consul-1', false))).toMatchObject({ result: { role: 'learner' } });
   });
 
   test('is rejected if another server responds in its place', async () => {
-    expect(await look(member('consul-9', true))).toMatchObject({ kind: 'failed' });
+    expect(await observe(member('consul-9', true))).toMatchObject({ kind: 'failed' });
   });
 });

@@ -1,4 +1,4 @@
-import { secretOf } from '@moult/member-probe/internal';
+import { readSecret } from '@moult/member-probe/internal';
 import { readAuthorityEnd } from '@moult/member-probe/internal/certificates';
 import type { AccessGrant, AccessRefused, ApplicationAccess, ClientSupport } from '@moult/service';
 import type { Creation } from '../format/creation.js';
@@ -28,9 +28,9 @@ export function buildAccess(creation: Creation): ApplicationAccess {
       const [port] = ports.clients ?? [];
       if (port === undefined) return refused('The description lists no port under create.ports.clients.');
       const files = {
-        ...(certificates === true && { 'ca.pem': await secretOf(reach, 'ca') }),
+        ...(certificates === true && { 'ca.pem': await readSecret(reach, 'ca') }),
         ...(login?.user !== undefined && { user: login.user }),
-        ...(login !== undefined && { password: await secretOf(reach, toStoredName(login.password)) }),
+        ...(login !== undefined && { password: await readSecret(reach, toStoredName(login.password)) }),
       };
       await operators.replace(grantPrefix + name, 'shared');
       return {

@@ -1,5 +1,5 @@
 import { MemberRefused, MemberUnreadable } from '@moult/member-probe';
-import type { Asked } from '@moult/member-probe/internal';
+import type { MemberRequest } from '@moult/member-probe/internal';
 import type { Call } from '../format/description.js';
 
 /** An HTTP status that the service's YAML description does not accept, or a command's exit code other than 0. */
@@ -10,7 +10,11 @@ export class CallRefused extends MemberRefused {
   /** The exit code of a command. */
   readonly exit: number | undefined;
 
-  constructor(asked: Asked, says: string, code: { readonly status: number } | { readonly exit: number }) {
+  constructor(
+    asked: MemberRequest,
+    says: string,
+    code: { readonly status: number } | { readonly exit: number },
+  ) {
     super(
       asked,
       says.replaceAll(/\s+/g, ' '),
@@ -31,7 +35,7 @@ export function isRejected(error: unknown): boolean {
 }
 
 /** Parses the answer to a call. The error does not quote it. */
-export function parseAnswer({ as = 'json', match }: Call, text: string, asked: Asked): unknown {
+export function parseAnswer({ as = 'json', match }: Call, text: string, asked: MemberRequest): unknown {
   if (match !== undefined) {
     const rows = [...text.replaceAll('\r\n', '\n').matchAll(new RegExp(match, 'gm'))];
     // Safety rule: some tools print an error and exit with 0, which must not read as an empty list.

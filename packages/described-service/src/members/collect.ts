@@ -20,7 +20,7 @@ export interface Respondent {
 const maxRecipients = 2;
 
 /** Sends one read-only call. It never rejects. */
-export function toReply(name: string, call: Call, ask: () => Promise<unknown>): Promise<Reply> {
+export function sendForReply(name: string, call: Call, ask: () => Promise<unknown>): Promise<Reply> {
   return ask().then(
     (value) => ({ name, call, value }),
     (error: unknown) => ({ name, call, error }),
@@ -39,7 +39,7 @@ export async function askPlain(
   return {
     member,
     replies: await Promise.all(
-      calls.map(([name, call]) => toReply(name, call, () => member.ask(call, input))),
+      calls.map(([name, call]) => sendForReply(name, call, () => member.ask(call, input))),
     ),
   };
 }
@@ -102,7 +102,7 @@ export class FurtherCalls {
   ask(respondent: Respondent, queries: Queries): Promise<readonly Reply[]> {
     return Promise.all(
       Object.entries(queries).map(([name, call]) =>
-        toReply(name, call, async () => {
+        sendForReply(name, call, async () => {
           if (call.shared !== true)
             return applies(call, respondent) ? respondent.member.ask(call, this.#input) : null;
           const key = JSON.stringify(call);

@@ -1,4 +1,4 @@
-import { secretOf } from '@moult/member-probe/internal';
+import { readSecret } from '@moult/member-probe/internal';
 import type { ClusterConnection, MemberEndpoint } from '@moult/service';
 import type { Description } from '../format/description.js';
 
@@ -16,5 +16,5 @@ export async function findEndpoint(
   if (connection.adopted !== undefined) return connection.adopted.endpoint(node);
   const [host, dial] = ['127.0.0.1', await connection.forward(node, port)];
   if (create?.https !== true) return { address: { scheme: 'http', host, port }, dial };
-  return { address: { scheme: 'https', host, port }, dial, tls: { ca: await secretOf(connection, 'ca') } };
+  return { address: { scheme: 'https', host, port }, dial, tls: { ca: await readSecret(connection, 'ca') } };
 }

@@ -6,7 +6,7 @@ import {
   textOf,
   withinDeadline,
 } from '@moult/member-probe';
-import { type Asked, type TransportAnswer, watchDownload } from '@moult/member-probe/internal';
+import { type MemberRequest, type TransportAnswer, watchDownload } from '@moult/member-probe/internal';
 import type { ClusterConnection, MemberEndpoint } from '@moult/service';
 import { nameSecrets } from '../create/secret-names.js';
 import type { Call, Description, Scalar } from '../format/description.js';
@@ -178,7 +178,7 @@ export class DescribedMember {
     );
   }
 
-  #asked(call: Call): Asked {
+  #asked(call: Call): MemberRequest {
     const hasScript = this.#description.programs?.[call.program ?? '']?.script !== undefined;
     return { member: this.node, question: `${hasScript ? 'the script ' : ''}${callText(call)}` };
   }

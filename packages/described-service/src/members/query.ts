@@ -1,5 +1,5 @@
 import { memberDeadlineMs, reasonOf, type Silence, silenceOf } from '@moult/member-probe/internal';
-import type { LookFocus } from '@moult/rolling-upgrade/internal';
+import type { ObservationFocus } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection } from '@moult/service';
 import { type Description, isPlain, type Section, sections } from '../format/description.js';
 import { valueAt } from '../format/expression.js';
@@ -13,7 +13,7 @@ import {
   type Reply,
   type Respondent,
   toAnswers,
-  toReply,
+  sendForReply,
 } from './collect.js';
 import { addVersion } from './conclude.js';
 import { checkDirectories } from './directories.js';
@@ -42,7 +42,7 @@ export interface QueryContext {
 export type Unknown = Silence & { readonly node: string };
 
 /** The focus of a query that needs only the members' status. */
-export const statusOnly: LookFocus = { stopping: [], returning: [] };
+export const statusOnly: ObservationFocus = { stopping: [], returning: [] };
 
 /** All replies for one member. */
 interface Collected extends Respondent {
@@ -78,7 +78,7 @@ export function reachMembers(
 export async function queryMembers(
   context: QueryContext,
   nodes: readonly string[],
-  focus?: LookFocus,
+  focus?: ObservationFocus,
 ): Promise<readonly (MemberState | Unknown)[]> {
   const reached = await reachMembers(context, nodes);
   // A member that is stopping or starting has the least reliable view of the cluster, so it gets a shared call last.
@@ -107,7 +107,7 @@ async function collect(
   context: QueryContext,
   respondent: Respondent,
   further: FurtherCalls,
-  focus: LookFocus | undefined,
+  focus: ObservationFocus | undefined,
 ): Promise<Collected> {
   if (!hasAnswered(respondent)) return { ...respondent, bySection: [], marker: undefined };
   const { description } = context;
@@ -122,7 +122,7 @@ async function collect(
       respondent,
       Object.fromEntries(Object.entries(description.ask).filter(([, call]) => !isPlain(call))),
     ),
-    read && toReply('marker.read', read, () => member.ask(read, queryLimits(context))),
+    read && sendForReply('marker.read', read, () => member.ask(read, queryLimits(context))),
     ...sections
       .filter((section) => section in description && isWanted(section))
       .map(
@@ -138,7 +138,7 @@ async function collect(
 async function conclude(
   context: QueryContext,
   collected: Collected,
-  focus: LookFocus | undefined,
+  focus: ObservationFocus | undefined,
 ): Promise<MemberState | Unknown> {
   const { description, trace } = context;
   const { member, replies, bySection, marker } = collected;

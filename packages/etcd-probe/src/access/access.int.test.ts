@@ -4,7 +4,7 @@ import { ensureClusterSecrets } from './ensure-cluster-secrets.js';
 import { etcdSecretNames } from '../secrets/new-etcd-secrets.js';
 import { certificatesIn } from '../secrets/pem.js';
 import { etcdService } from '../service/etcd-service.js';
-import { authOf, type EtcdReach, memberOf } from './reach.js';
+import { openAuthClient, type EtcdReach, connectToEtcd } from './reach.js';
 import { Cluster } from '../test-support/cluster.js';
 import { MemorySecrets } from '../test-support/memory-secrets.js';
 import { etcdAccess } from './etcd-access.js';
@@ -97,7 +97,7 @@ describe('access to a real cluster of 3.5.16', () => {
 
   async function operatorWrites(value: string): Promise<void> {
     for (const node of command().reach.nodes) {
-      const member = await memberOf(command().reach, node);
+      const member = await connectToEtcd(command().reach, node);
       await member.writeKey({ key: 'moult/created', value });
       expect((await member.readKey('moult/created', 'linearizable')).entries).toHaveLength(1);
     }
@@ -129,7 +129,7 @@ describe('access to a real cluster of 3.5.16', () => {
     await start('wanted');
     await etcdAccess.demandLogin(command(), 'if-wanted');
     // Simulates a cluster that was created before the operator login existed.
-    const asRoot = await authOf(command().reach);
+    const asRoot = await openAuthClient(command().reach);
     await asRoot.deleteUser('operator');
     operators.kept.delete('operator-password');
     await asRoot.addUser({ name: 'operator', password: 'of somebody else' });

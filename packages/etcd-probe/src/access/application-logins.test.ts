@@ -17,7 +17,7 @@ function openCluster() {
     ['shop', ['moult-shop']],
     ['team', ['team']],
   ]);
-  vi.spyOn(reach, 'authOf').mockResolvedValue({
+  vi.spyOn(reach, 'openAuthClient').mockResolvedValue({
     isOn: () => Promise.resolve(true),
     listUsers: () => Promise.resolve([...users.keys()]),
     rolesOf: (name: string) => Promise.resolve(users.get(name)),

@@ -4,14 +4,14 @@ import { removeUser } from './end.js';
 import { grantText, readGrant } from './grant.js';
 import { listGrants } from './grants.js';
 import { roleOf } from './issue.js';
-import { authOf } from './reach.js';
+import { openAuthClient } from './reach.js';
 
 /** An application has one user, with its own name, for all of its certificates. */
 export const applicationLogins: ApplicationLogins = {
   grantPrefix: operatorSecretNames.application(''),
   readPrefix: (grant) => readGrant('an application', grant).prefix,
   list: async ({ reach, operators }) => {
-    const auth = await authOf(reach);
+    const auth = await openAuthClient(reach);
     const grants = await listGrants(operators);
     const logins: ApplicationLogin[] = [];
     for (const name of await auth.listUsers()) {
@@ -25,7 +25,7 @@ export const applicationLogins: ApplicationLogins = {
     return logins;
   },
   revoke: async ({ reach }, logins) => {
-    const auth = await authOf(reach);
+    const auth = await openAuthClient(reach);
     for (const { id } of logins) await removeUser(auth, id);
   },
 };

@@ -4,7 +4,7 @@ import { compareVersions } from '@moult/member-probe/internal';
 import { operatorSecretNames } from '../secrets/access-authority.js';
 import { etcdSecretNames } from '../secrets/new-etcd-secrets.js';
 import { newPassword } from '../secrets/passwords.js';
-import { authOf, memberOf } from './reach.js';
+import { openAuthClient, connectToEtcd } from './reach.js';
 import { versionFloors } from '../version/rows.js';
 import { listGrants } from './grants.js';
 import { admit } from './issue.js';
@@ -29,12 +29,12 @@ export async function demandLogin(
   const { rootPassword } = operatorSecretNames;
   const isKnown = (await operators.list()).includes(rootPassword);
   if (when === 'if-wanted' && !isKnown) return { kind: 'not-wanted' };
-  const auth = await authOf(reach);
+  const auth = await openAuthClient(reach);
   if (await auth.isOn()) {
     if (isKnown) await ensureOperatorLogin(auth, operators);
     return { kind: 'was-on' };
   }
-  const refusal = await authenticationBlocker(reach);
+  const refusal = await findAuthenticationBlocker(reach);
   if (refusal !== null) return refusal;
   await operators.ensure(rootPassword, newPassword);
   const password = (await operators.read([rootPassword])).get(rootPassword) ?? '';
@@ -48,10 +48,10 @@ export async function demandLogin(
  * Why authentication cannot be enabled, or null. etcd's JSON gateway would reject an operator certificate with a common name, which would
  * lock Moult out.
  */
-async function authenticationBlocker(reach: EtcdAccessPlace['reach']): Promise<EtcdAccessRefusal | null> {
+async function findAuthenticationBlocker(reach: EtcdAccessPlace['reach']): Promise<EtcdAccessRefusal | null> {
   const own = (await reach.secrets()).get(etcdSecretNames.operator) ?? '';
   if (/^CN=/m.test(new X509Certificate(own).subject)) return { kind: 'named-operator' };
-  const members = await Promise.all(reach.nodes.map((node) => memberOf(reach, node)));
+  const members = await Promise.all(reach.nodes.map((node) => connectToEtcd(reach, node)));
   const versions = await Promise.all(members.map((member) => member.versions()));
   const old = versions.find(({ server }) => !knowsLogin(server));
   return old === undefined ? null : { kind: 'old-version', version: old.server };

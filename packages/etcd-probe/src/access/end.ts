@@ -1,6 +1,6 @@
 import type { AccessContext } from '@moult/service';
 import type { EtcdAuth } from '../client/auth.js';
-import { authOf } from './reach.js';
+import { openAuthClient } from './reach.js';
 import { endOfGrant } from './grant.js';
 import { forgetGrant, listGrants } from './grants.js';
 import { roleOf } from './issue.js';
@@ -14,7 +14,7 @@ export async function endAccess(
 ): Promise<{ readonly kind: 'ended' } | EtcdAccessRefusal> {
   const known = (await listGrants(operators)).find((one) => one.name === name);
   if (known === undefined) return { kind: 'unknown' };
-  const auth = await authOf(reach);
+  const auth = await openAuthClient(reach);
   const ends = endOfGrant(known);
   if (await auth.isOn()) {
     await recordRevocation?.([name]);

@@ -1,4 +1,4 @@
-import { authOf, type EtcdReach } from './reach.js';
+import { openAuthClient, type EtcdReach } from './reach.js';
 import { listGrants } from './grants.js';
 import { demandLogin } from './demand-login.js';
 import { endAccess } from './end.js';
@@ -15,7 +15,7 @@ export const etcdAccess: {
   readonly demandLogin: typeof demandLogin;
   readonly renewPasswords: typeof renewPasswords;
 } = {
-  isAsked: async (reach) => (await authOf(reach)).isOn(),
+  isAsked: async (reach) => (await openAuthClient(reach)).isOn(),
   issue: issueAccess,
   list: listGrants,
   end: endAccess,

@@ -2,10 +2,10 @@ import type { AccessWanted } from '@moult/service';
 import { memberDeadlineMs, type Tls } from '@moult/member-probe/internal';
 import type { EtcdAuth } from '../client/auth.js';
 import { etcdClient } from '../client/client.js';
-import { authoritiesOfMembers, nameOfAuthority, operatorSecretNames } from '../secrets/access-authority.js';
+import { readMemberAuthorities, nameOfAuthority, operatorSecretNames } from '../secrets/access-authority.js';
 import { readAuthority } from '@moult/member-probe/internal/certificates';
 import { certificatesIn, keptAuthoritiesIn } from '../secrets/pem.js';
-import { authOf, clientPort, type EtcdReach, memberOf, transportTo } from './reach.js';
+import { openAuthClient, clientPort, type EtcdReach, connectToEtcd, openTransport } from './reach.js';
 import { type Grant, withCertificate } from './grant.js';
 import { keepGrant, listGrants } from './grants.js';
 import type { EtcdAccessPlace, EtcdAccessRefusal } from './place.js';
@@ -39,7 +39,7 @@ export async function issueAccess(
   // Reject reserved names. etcd takes a certificate's common name as the user, so a member's certificate would authenticate as an
   // application with the same name.
   if (['root', 'operator', ...nodes.map((node) => node.name)].includes(name)) return { kind: 'name-taken' };
-  const auth = await authOf(reach);
+  const auth = await openAuthClient(reach);
   const isAsked = await auth.isOn();
   const known = (await listGrants(operators)).find((one) => one.name === name);
   if (isAsked && known === undefined && (await auth.hasUser(name))) return { kind: 'name-taken' };
@@ -57,8 +57,8 @@ export async function issueAccess(
     { name, dns: [], ips: [], uses: ['client'] },
     { notBefore: new Date(now - leewayMs), notAfter: new Date(ends) },
   );
-  const ca = await authoritiesOfMembers(secrets);
-  const refusing = await refusingNodes(reach, { ca, cert: own, key: own });
+  const ca = await readMemberAuthorities(secrets);
+  const refusing = await listRefusingNodes(reach, { ca, cert: own, key: own });
   if (refusing.length > 0) return { kind: 'not-read', nodes: refusing };
 
   const before = known ?? { name, prefix: `${name}/`, ends: {} };
@@ -94,10 +94,10 @@ export async function admit(auth: EtcdAuth, { name, prefix }: Grant): Promise<vo
 }
 
 /** The nodes that accept the operator's certificate but refuse the application's. Rejects if no member is reachable. */
-async function refusingNodes(reach: EtcdReach, tls: Tls): Promise<readonly string[]> {
+async function listRefusingNodes(reach: EtcdReach, tls: Tls): Promise<readonly string[]> {
   const answers = await Promise.all(
     reach.nodes.map(async (node) => {
-      const operator = await memberOf(reach, node)
+      const operator = await connectToEtcd(reach, node)
         .then((member) => member.versions())
         .catch((error: unknown) => ({ silent: error }));
       if ('silent' in operator) return operator;
@@ -114,7 +114,7 @@ async function refusingNodes(reach: EtcdReach, tls: Tls): Promise<readonly strin
 
 /** Whether a member accepts a client certificate. The version endpoint needs no login. */
 async function accepts(reach: EtcdReach, node: string, tls: Tls): Promise<boolean> {
-  return transportTo(reach, node, tls)
+  return openTransport(reach, node, tls)
     .then((transport) => etcdClient(transport, { deadlineMs: memberDeadlineMs(reach) }).versions())
     .then(
       () => true,

@@ -3,7 +3,7 @@ import type { ClusterConnection } from '@moult/service';
 import { type EtcdAuth, etcdAuth } from '../client/auth.js';
 import { etcdClient, type EtcdClient } from '../client/client.js';
 import { type Credentials, type Login, newLogin } from '../client/login.js';
-import { loginWhenAsked } from '../client/login-when-asked.js';
+import { createLazyLogin } from '../client/lazy-login.js';
 import { etcdSecretNames } from '../secrets/new-etcd-secrets.js';
 import { credentialsOf } from '../secrets/passwords.js';
 import { httpTransport } from '../transport/http-transport.js';
@@ -18,7 +18,7 @@ export interface EtcdReach extends Omit<ClusterConnection, 'forward'> {
 export const clientPort = 2379;
 
 /** A transport to a node's current member. The server's certificate must have the node's name. */
-export async function transportTo(
+export async function openTransport(
   reach: Pick<EtcdReach, 'forward'>,
   node: string,
   tls: Tls,
@@ -28,9 +28,9 @@ export async function transportTo(
 }
 
 /** A client of a node's member, authenticated as the operator. */
-export async function memberOf(reach: EtcdReach, node: string): Promise<EtcdClient> {
+export async function connectToEtcd(reach: EtcdReach, node: string): Promise<EtcdClient> {
   if (reach.adopted === undefined) {
-    const transport = await transportTo(reach, node, await operatorTls(reach));
+    const transport = await openTransport(reach, node, await readOperatorTls(reach));
     return etcdClient(transport, { login: loginOf(reach), deadlineMs: memberDeadlineMs(reach) });
   }
   const { address, ...options } = await reach.adopted.endpoint(node);
@@ -40,19 +40,19 @@ export async function memberOf(reach: EtcdReach, node: string): Promise<EtcdClie
 }
 
 /** A client for users and roles, on the first reachable member. Rejects with the last member's error. */
-export async function authOf(reach: EtcdReach): Promise<EtcdAuth> {
-  return etcdAuth(await firstReachableTransport(reach), { login: loginOf(reach) });
+export async function openAuthClient(reach: EtcdReach): Promise<EtcdAuth> {
+  return etcdAuth(await openFirstReachableTransport(reach), { login: loginOf(reach) });
 }
 
 /** A transport to the first member that responds to the operator. Rejects with the last member's error. */
-export async function firstReachableTransport(
+export async function openFirstReachableTransport(
   reach: EtcdReach,
   nodes: readonly string[] = reach.nodes,
 ): Promise<Transport> {
   let why: unknown = new Error('there are no members');
   for (const node of nodes) {
     try {
-      const transport = await transportTo(reach, node, await operatorTls(reach));
+      const transport = await openTransport(reach, node, await readOperatorTls(reach));
       await etcdClient(transport, { deadlineMs: memberDeadlineMs(reach) }).versions();
       return transport;
     } catch (error) {
@@ -72,7 +72,7 @@ export function loginOf(reach: EtcdReach): Login {
   const login =
     given !== undefined
       ? newLogin({ name: given.user ?? '', password: given.secret })
-      : loginWhenAsked(async (): Promise<Credentials | null> => {
+      : createLazyLogin(async (): Promise<Credentials | null> => {
           const secrets = await reach.operatorOnly?.();
           return secrets === undefined ? null : credentialsOf('root', secrets);
         });
@@ -81,7 +81,7 @@ export function loginOf(reach: EtcdReach): Login {
 }
 
 /** The operator's client certificate, and the CA that verifies members. */
-export async function operatorTls(reach: EtcdReach): Promise<Tls> {
+export async function readOperatorTls(reach: EtcdReach): Promise<Tls> {
   const secrets = await reach.secrets();
   const own = secretOf(secrets, etcdSecretNames.operator);
   return { ca: secretOf(secrets, etcdSecretNames.clientAuthority), cert: own, key: own };

@@ -3,7 +3,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { withCertificate } from './grant.js';
 import { keepGrant } from './grants.js';
 import { MemorySecrets } from '../test-support/memory-secrets.js';
-import { authoritiesOfMembers, nameOfAuthority } from '../secrets/access-authority.js';
+import { readMemberAuthorities, nameOfAuthority } from '../secrets/access-authority.js';
 import { readAuthority } from '@moult/member-probe/internal/certificates';
 import { ensureClusterSecrets } from './ensure-cluster-secrets.js';
 import { certificatesIn, keptAuthoritiesIn } from '../secrets/pem.js';
@@ -49,7 +49,7 @@ describe('a cluster with applications', () => {
     const own = await (await readAuthority(signing)).issue({ name, dns: [], ips: [], uses: ['client'] });
     const certificate = { by: nameOfAuthority(signing), ends: now + 90 * dayMs };
     await keepGrant(operators, withCertificate({ name, prefix: 'a/', ends: {} }, certificate, now));
-    return { own, ca: await authoritiesOfMembers(members) };
+    return { own, ca: await readMemberAuthorities(members) };
   }
 
   /** Whether the application and a member that starts now accept each other's certificates. */
@@ -58,7 +58,7 @@ describe('a cluster with applications', () => {
 
   async function renew(
     now: number,
-    look: (stage: RenewalStage | null) => void | Promise<void> = () => undefined,
+    observe: (stage: RenewalStage | null) => void | Promise<void> = () => undefined,
     turnsAt: RenewalStage | null = null,
   ): Promise<void> {
     let direction: RenewalDirection = 'forward';
@@ -70,7 +70,7 @@ describe('a cluster with applications', () => {
         { from, to },
         { nodes, now, validity: validAt(now) },
       );
-      await look(to);
+      await observe(to);
       if (to === turnsAt) direction = 'back';
       from = to;
     } while (from !== null);
@@ -145,11 +145,11 @@ describe('a cluster with applications', () => {
     async (turnsAt) => {
       const applications = [await issue('before', created)];
       const [before, authorities] = [new Map(members.kept), valueOf(operators, 'authorities')];
-      const look = async (): Promise<void> => {
+      const observe = async (): Promise<void> => {
         applications.push(await issue('meanwhile', created + dayMs));
         expect(applications.map(agree)).not.toContain(false);
       };
-      await renew(created + dayMs, look, turnsAt);
+      await renew(created + dayMs, observe, turnsAt);
       expect(members.kept).toEqual(before);
       expect(valueOf(operators, 'authorities')).toBe(authorities);
       expect(operators.kept.has('authorities-next')).toBe(false);

@@ -14,7 +14,7 @@ import {
   type SecretSet,
   type Validity,
 } from '@moult/member-probe/internal/certificates';
-import { etcdSecretNames, type NamedNode, newEtcdSecrets } from '../secrets/new-etcd-secrets.js';
+import { etcdSecretNames, type NamedNode, generateEtcdSecrets } from '../secrets/new-etcd-secrets.js';
 import { certificatesIn } from '../secrets/pem.js';
 import { type RenewableSecrets, writeRenewalStage } from '../secrets/renew-etcd-secrets.js';
 
@@ -38,11 +38,11 @@ export async function renewClusterSecrets(
   const make = async (): Promise<SecretSet> => {
     if (operators === undefined) {
       await refuseForgotten(stores.nodes);
-      return newEtcdSecrets({ nodes, validity, keys });
+      return generateEtcdSecrets({ nodes, validity, keys });
     }
     const issued = await listGrants(operators);
     const isUsed = (authority: string): boolean => issued.some((one) => usesAuthority(one, authority, now));
-    return newEtcdSecrets({
+    return generateEtcdSecrets({
       nodes,
       validity,
       keys,

@@ -4,7 +4,7 @@ import { etcdClient } from '../client/client.js';
 import { newLogin } from '../client/login.js';
 import { operatorSecretNames } from '../secrets/access-authority.js';
 import { type OwnUser, renewPassword } from '../secrets/passwords.js';
-import { firstReachableTransport, loginOf } from './reach.js';
+import { openFirstReachableTransport, loginOf } from './reach.js';
 import { knowsLogin } from './demand-login.js';
 import { ensureOperatorLogin } from './operator-login.js';
 import type { EtcdAccessPlace, EtcdAccessRefusal } from './place.js';
@@ -23,7 +23,7 @@ export async function renewPasswords({
   reach,
   operators,
 }: Pick<EtcdAccessPlace, 'reach' | 'operators'>): Promise<EtcdPasswordsRenewed | EtcdAccessRefusal> {
-  const transport = await firstReachableTransport(reach);
+  const transport = await openFirstReachableTransport(reach);
   const auth = etcdAuth(transport, { login: loginOf(reach) });
   if (!(await auth.isOn())) return { kind: 'asks-nobody' };
   if (!(await operators.list()).includes(operatorSecretNames.rootPassword)) return { kind: 'foreign-root' };

@@ -3,11 +3,11 @@ import { readAuthority } from '@moult/member-probe/internal/certificates';
 import { etcdClient } from '../client/client.js';
 import { stringField } from '../client/protobuf.js';
 import { EtcdRefused } from '../client/refusal.js';
-import { authoritiesOfMembers, operatorSecretNames } from '../secrets/access-authority.js';
+import { readMemberAuthorities, operatorSecretNames } from '../secrets/access-authority.js';
 import { keptAuthoritiesIn } from '../secrets/pem.js';
 import { knowsLogin } from './demand-login.js';
 import type { EtcdAccessPlace } from './place.js';
-import { firstReachableTransport, transportTo } from './reach.js';
+import { openFirstReachableTransport, openTransport } from './reach.js';
 
 /** The certificate is valid for this long (ms) before and after now, which allows for clock skew. */
 const validMs = 900_000;
@@ -26,7 +26,7 @@ export async function resetRootPassword(
   { reach, secrets, operators }: Omit<EtcdAccessPlace, 'nodes'>,
   nodes: readonly string[] = reach.nodes,
 ): Promise<void> {
-  const reachable = await firstReachableTransport(reach, nodes);
+  const reachable = await openFirstReachableTransport(reach, nodes);
   // An etcd 3.4 member applies a password change from a 3.5 member as an empty password.
   const { cluster } = await etcdClient(reachable, { deadlineMs }).versions();
   if (!knowsLogin(cluster)) throw new Error(`a cluster of version ${cluster} cannot change passwords safely`);
@@ -38,8 +38,8 @@ export async function resetRootPassword(
     { name: 'root', dns: [], ips: [], uses: ['client'] },
     { notBefore: new Date(reach.now() - validMs), notAfter: new Date(reach.now() + validMs) },
   );
-  const tls = { ca: await authoritiesOfMembers(secrets), cert: pair, key: pair };
-  const transport = await transportTo(reach, reachable.label, tls);
+  const tls = { ca: await readMemberAuthorities(secrets), cert: pair, key: pair };
+  const transport = await openTransport(reach, reachable.label, tls);
   const message = Buffer.concat([stringField(1, 'root'), stringField(2, stored.get(rootPassword) ?? '')]);
   const asked = { member: transport.label, question: path };
   const { status, says } = await withinDeadline(asked, { deadlineMs }, (signal) =>

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { etcdSecretNames } from '../secrets/new-etcd-secrets.js';
-import { until } from '@moult/member-fixture';
+import { pollUntil } from '@moult/member-fixture';
 import { Cluster } from '../test-support/cluster.js';
 import { command, running } from '../test-support/command.js';
-import { healthy } from '../test-support/looks.js';
+import { healthy } from '../test-support/observe-health.js';
 import { describeMemberReason } from '../health/reason.js';
 
 /** The start of the description of an unreachable member, without the cause. */
@@ -69,7 +69,7 @@ describe('the command, against a real cluster that speaks TLS', () => {
   it('watch shows a leader’s failure and the write outage, and stops cleanly at Ctrl-C', async () => {
     await using watching = running('watch', '--json', '--interval', '250ms', ...addresses());
     const seen = (what: string, fits: (one: Moment) => boolean): Promise<Moment> =>
-      until(what, () =>
+      pollUntil(what, () =>
         Promise.resolve(
           watching
             .lines()

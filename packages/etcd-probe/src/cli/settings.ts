@@ -18,16 +18,16 @@ export const ownOptions: readonly (readonly [string, string])[] = [
 ];
 
 /** Creates a client for each address on the command line. It reads the named files but opens no connection. */
-export async function connect(typed: ProbeArguments): Promise<readonly EtcdClient[] | Bad> {
-  const tls = await readTls(typed.options);
+export async function connect(flags: ProbeArguments): Promise<readonly EtcdClient[] | Bad> {
+  const tls = await readTls(flags.options);
   if ('kind' in tls) return tls;
-  const login = await readLogin(typed);
+  const login = await readLogin(flags);
   if ('kind' in login) return login;
-  const open = typed.addresses.find(({ address }) => address.scheme === 'http');
+  const open = flags.addresses.find(({ address }) => address.scheme === 'http');
   if (open !== undefined && Object.keys(tls).length > 0)
     return bad(`--address ${open.text} is plain http, and certificates are given: write https://`);
-  return typed.addresses.map(({ address }) =>
-    etcdClient(httpTransport(address, { tls }), { ...login, deadlineMs: typed.timeoutMs }),
+  return flags.addresses.map(({ address }) =>
+    etcdClient(httpTransport(address, { tls }), { ...login, deadlineMs: flags.timeoutMs }),
   );
 }
 

@@ -7,7 +7,7 @@ import {
   withinDeadline,
 } from '@moult/member-probe';
 import {
-  type Asked,
+  type MemberRequest,
   maxRefusalBytes,
   type TransportAnswer,
   watchDownload,
@@ -35,7 +35,7 @@ export interface Question extends CallOptions {
 
 /** A response whose body has been read completely. */
 export interface Answered {
-  readonly asked: Asked;
+  readonly asked: MemberRequest;
   readonly status: number;
   readonly text: string;
 }
@@ -48,12 +48,12 @@ const readPaths: ReadonlySet<string> = new Set([
 ]);
 
 /** Runs one request within its own deadline, or the client's default. */
-export function answeringInTime<T>(
+export function runWithinDeadline<T>(
   caller: Caller,
   question: Question,
-  work: (signal: AbortSignal, asked: Asked, restart: () => void) => Promise<T>,
+  work: (signal: AbortSignal, asked: MemberRequest, restart: () => void) => Promise<T>,
 ): Promise<T> {
-  const asked: Asked = { member: caller.transport.label, question: question.path };
+  const asked: MemberRequest = { member: caller.transport.label, question: question.path };
   const deadlineMs = question.deadlineMs ?? caller.deadlineMs;
   return withinDeadline(asked, { ...question, deadlineMs }, (signal, restart) =>
     work(signal, asked, restart),
@@ -64,10 +64,10 @@ export function answeringInTime<T>(
 export function withAnswer<T>(
   caller: Caller,
   question: Question,
-  read: (answer: TransportAnswer, asked: Asked) => Promise<T>,
+  read: (answer: TransportAnswer, asked: MemberRequest) => Promise<T>,
 ): Promise<T> {
   let isSent = false;
-  return answeringInTime(caller, question, (signal, asked, restart) => {
+  return runWithinDeadline(caller, question, (signal, asked, restart) => {
     const send = async (headers: Readonly<Record<string, string>>): Promise<T> => {
       aboutToSend(question);
       isSent = true;

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import type { Transport } from '../transport/transport.js';
 import { askFor, type Caller } from './ask.js';
 import type { ClientOptions } from './client.js';
-import { endOfPrefix, kvRead } from './kv.js';
+import { endOfPrefix, readKv } from './kv.js';
 import { EtcdRefused } from './refusal.js';
 
 /** A client of etcd's authentication API on one member. Adding and deleting are idempotent. */
@@ -69,8 +69,8 @@ export function etcdAuth(
     },
     listUsers: async (more = {}) =>
       (await askFor(caller, { ...more, path: '/v3/auth/user/list', body: {} }, userList)).users,
-    hasUser: async (name, more = {}) => (await rolesOf(caller, name, more)) !== null,
-    rolesOf: (name, more = {}) => rolesOf(caller, name, more),
+    hasUser: async (name, more = {}) => (await readRoles(caller, name, more)) !== null,
+    rolesOf: (name, more = {}) => readRoles(caller, name, more),
     changePassword: ({ name, password }, more = {}) => tell('user/changepw', { name, password }, more),
     deleteUser: async (name, more = {}) => {
       await ignoreIfApplied(tell('user/delete', { name }, more), 'user name not found');
@@ -99,7 +99,7 @@ export function etcdAuth(
   };
 }
 
-async function rolesOf(caller: Caller, name: string, more: CallOptions): Promise<readonly string[] | null> {
+async function readRoles(caller: Caller, name: string, more: CallOptions): Promise<readonly string[] | null> {
   try {
     const question = { ...more, path: '/v3/auth/user/get', body: { name } };
     return (await askFor(caller, question, userRead)).roles;
@@ -112,7 +112,7 @@ async function rolesOf(caller: Caller, name: string, more: CallOptions): Promise
 /** Detects authentication by an anonymous read, because the status API for it exists only since 3.5. */
 async function requiresAuthentication(nobody: Caller, more: CallOptions): Promise<boolean> {
   try {
-    await kvRead(nobody, { key: 'moult/created' }, 'linearizable', more);
+    await readKv(nobody, { key: 'moult/created' }, 'linearizable', more);
     return false;
   } catch (error) {
     if (error instanceof EtcdRefused && error.heard === 'no-rights') return true;

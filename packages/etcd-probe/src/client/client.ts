@@ -6,19 +6,19 @@ import { downgrade, type Downgrade, type DowngradeAction } from './downgrade.js'
 import { hashKv, type HashKv } from './hash-kv.js';
 import {
   type Consistency,
-  kvDelete,
+  deleteKv,
   type KeysRead,
-  kvRead,
-  kvWrite,
-  kvWriteIf,
+  readKv,
+  writeKv,
+  writeKvIf,
   type Unchanged,
 } from './kv.js';
 import type { Login } from './login.js';
 import {
   type Alarm,
-  clusterAlarms,
+  listClusterAlarms,
   type ListedMember,
-  memberList,
+  listMembers,
   type Transfer,
   transferLeader,
 } from './members.js';
@@ -26,12 +26,12 @@ import { receiveSnapshot } from './snapshot.js';
 import {
   type HealthPage,
   type Live,
-  memberHealth,
-  memberLive,
-  memberQuota,
+  readMemberHealth,
+  readMemberLiveness,
+  readMemberQuota,
   type MemberStatus,
-  memberStatus,
-  memberVersions,
+  readMemberStatus,
+  readMemberVersions,
   type Versions,
 } from './status.js';
 
@@ -96,21 +96,21 @@ export function etcdClient(
     get asks() {
       return login === undefined || login.isUsed?.() === false ? undefined : 'login';
     },
-    status: (more = {}) => memberStatus(caller, more),
-    versions: (more = {}) => memberVersions(caller, more),
-    health: (more = {}) => memberHealth(caller, more),
-    live: (more = {}) => memberLive(caller, more),
-    quotaBytes: (more = {}) => memberQuota(caller, more),
-    members: (more = {}) => memberList(caller, more),
-    alarms: (more = {}) => clusterAlarms(caller, more),
+    status: (more = {}) => readMemberStatus(caller, more),
+    versions: (more = {}) => readMemberVersions(caller, more),
+    health: (more = {}) => readMemberHealth(caller, more),
+    live: (more = {}) => readMemberLiveness(caller, more),
+    quotaBytes: (more = {}) => readMemberQuota(caller, more),
+    members: (more = {}) => listMembers(caller, more),
+    alarms: (more = {}) => listClusterAlarms(caller, more),
     hashKv: (revision, more = {}) => hashKv(caller, revision, more),
     transferLeader: (targetId, more = {}) => transferLeader(caller, targetId, more),
     downgrade: (how, more = {}) => downgrade(caller, how, more),
-    readKey: (key, consistency, more = {}) => kvRead(caller, { key }, consistency, more),
-    readPrefix: (prefix, consistency, more = {}) => kvRead(caller, { prefix }, consistency, more),
-    writeKey: (write, more = {}) => kvWrite(caller, write, more),
-    writeKeyIf: (write, more = {}) => kvWriteIf(caller, write, more),
-    deleteKey: (key, more = {}) => kvDelete(caller, key, more),
+    readKey: (key, consistency, more = {}) => readKv(caller, { key }, consistency, more),
+    readPrefix: (prefix, consistency, more = {}) => readKv(caller, { prefix }, consistency, more),
+    writeKey: (write, more = {}) => writeKv(caller, write, more),
+    writeKeyIf: (write, more = {}) => writeKvIf(caller, write, more),
+    deleteKey: (key, more = {}) => deleteKv(caller, key, more),
     receiveSnapshot: (sink, more = {}) => receiveSnapshot(caller, sink, more),
   };
 }

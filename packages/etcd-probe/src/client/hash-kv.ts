@@ -1,5 +1,5 @@
 import { aboutToSend, type CallOptions, MemberUnreadable } from '@moult/member-probe';
-import { answeringInTime, type Caller } from './ask.js';
+import { runWithinDeadline, type Caller } from './ask.js';
 import { fieldsOf, varintField } from './protobuf.js';
 import { EtcdRefused, grpcCodes } from './refusal.js';
 
@@ -22,7 +22,7 @@ const path = '/etcdserverpb.Maintenance/HashKV';
  * data. Field numbers: https://github.com/etcd-io/etcd/blob/main/api/etcdserverpb/rpc.proto
  */
 export function hashKv(caller: Caller, revision: number, options: CallOptions): Promise<HashKv> {
-  return answeringInTime(caller, { ...options, path }, (signal, asked) => {
+  return runWithinDeadline(caller, { ...options, path }, (signal, asked) => {
     const send = async (headers: Readonly<Record<string, string>>): Promise<HashKv> => {
       aboutToSend(options);
       const message = varintField(1, revision);

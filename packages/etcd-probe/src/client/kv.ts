@@ -45,7 +45,7 @@ const keys: z.ZodType<KeysRead> = z
   }));
 
 /** Reads one key (`what.key`) or all keys that start with a prefix (`what.prefix`, not empty). */
-export function kvRead(
+export function readKv(
   caller: Caller,
   what: { readonly key: string } | { readonly prefix: string },
   consistency: Consistency,
@@ -60,7 +60,7 @@ export function kvRead(
 }
 
 /** Writes a key unconditionally and returns the revision of the write. */
-export async function kvWrite(
+export async function writeKv(
   caller: Caller,
   { key, value }: { readonly key: string; readonly value: string | Uint8Array },
   options: CallOptions,
@@ -78,7 +78,7 @@ export interface Unchanged {
 }
 
 /** Writes a key if its revision is still the expected one. Otherwise returns `lost` and writes nothing. */
-export async function kvWriteIf(
+export async function writeKvIf(
   caller: Caller,
   { key, value, modRevision }: Unchanged,
   options: CallOptions,
@@ -93,7 +93,7 @@ export async function kvWriteIf(
 }
 
 /** Deletes one key. A missing key is not an error. */
-export async function kvDelete(caller: Caller, key: string, options: CallOptions): Promise<void> {
+export async function deleteKv(caller: Caller, key: string, options: CallOptions): Promise<void> {
   await askFor(
     caller,
     { ...options, path: '/v3/kv/deleterange', body: { key: base64(key) } },

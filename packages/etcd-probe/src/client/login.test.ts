@@ -96,15 +96,15 @@ describe('a login', () => {
     const down = fakeMember(() => Promise.reject(new Error('connect ECONNREFUSED')));
     const [one, other] = [member(known, 'b'), member(known, 'c')];
     const clients = [down, one.fake, other.fake].map((fake) => fake.client({ login }));
-    for (const look of ['first', 'second']) {
+    for (const observation of ['first', 'second']) {
       const said = await Promise.all(clients.map(reading));
-      expect(said, look).toEqual(['connect ECONNREFUSED (/v3/kv/range)', 'read', 'read']);
+      expect(said, observation).toEqual(['connect ECONNREFUSED (/v3/kv/range)', 'read', 'read']);
     }
     expect(one.logins() + other.logins()).toBe(2);
   });
 
   it('through a frozen member does not use up the other clients’ deadlines', async () => {
-    const login = newLogin(credentials, { patienceMs: 20 });
+    const login = newLogin(credentials, { sharedWaitMs: 20 });
     const frozen = fakeMember(() => new Promise(() => undefined));
     const { fake } = member(new Set(), 'b');
     const clients = [frozen.client({ login, deadlineMs: 300 }), fake.client({ login, deadlineMs: 30_000 })];
@@ -123,9 +123,9 @@ describe('a login', () => {
           signal.addEventListener('abort', () => reject(new Error('aborted')));
         });
       });
-    const login = newLogin(credentials, { patienceMs: 1 });
-    for (const look of ['first', 'second'])
-      expect(await reading(slow().client({ login, deadlineMs: 20 })), look).toContain('no answer');
+    const login = newLogin(credentials, { sharedWaitMs: 1 });
+    for (const observation of ['first', 'second'])
+      expect(await reading(slow().client({ login, deadlineMs: 20 })), observation).toContain('no answer');
     finish();
     expect(await reading(slow().client({ login }))).toBe('read');
     expect(paths).toEqual(['/v3/auth/authenticate', '/v3/kv/range']);

@@ -1,4 +1,4 @@
-import { type Asked, untilAborted } from '@moult/member-probe/internal';
+import { type MemberRequest, awaitUnlessAborted } from '@moult/member-probe/internal';
 import { tryParseJson } from '@moult/service';
 import { z } from 'zod';
 import type { Transport } from '../transport/transport.js';
@@ -33,7 +33,7 @@ const maxTokenBytes = 65_536;
  * How long (ms) callers wait for another caller's login before they try their own; several times what a password check takes. Without this
  * limit, a frozen member would use up their deadlines, and healthy members would appear unreachable.
  */
-const defaultPatienceMs = 500;
+const defaultSharedWaitMs = 500;
 
 /**
  * The deadline of a login (ms). It outlasts the request that began it, so that a later request finds the token. Otherwise a password check
@@ -44,15 +44,15 @@ const defaultLoginMs = 15_000;
 /**
  * Logs in on first use. Tokens expire after five minutes without use, and on a member when it restarts:
  * https://etcd.io/docs/v3.5/learning/design-auth-v3/
- * The first caller logs in for all, through its own member. If that fails or exceeds `patienceMs`, each waiting caller logs in through its own, so that
+ * The first caller logs in for all, through its own member. If that fails or exceeds `sharedWaitMs`, each waiting caller logs in through its own, so that
  * one failed member does not make the others appear unreachable.
  */
 export function newLogin(
   credentials: Credentials,
   {
-    patienceMs = defaultPatienceMs,
+    sharedWaitMs = defaultSharedWaitMs,
     loginMs = defaultLoginMs,
-  }: { readonly patienceMs?: number; readonly loginMs?: number } = {},
+  }: { readonly sharedWaitMs?: number; readonly loginMs?: number } = {},
 ): Login {
   // By member, because each observation has new transports.
   const underWay = new Map<string, Promise<string>>();
@@ -60,7 +60,7 @@ export function newLogin(
   const begin = async (transport: Transport): Promise<string> => {
     const signal = AbortSignal.timeout(loginMs);
     try {
-      return (given = await untilAborted(authenticate(transport, credentials, signal), signal));
+      return (given = await awaitUnlessAborted(authenticate(transport, credentials, signal), signal));
     } finally {
       underWay.delete(transport.label);
     }
@@ -74,25 +74,25 @@ export function newLogin(
     if (given !== null) return given;
     const [first] = underWay.entries();
     if (first === undefined || first[0] === transport.label) return own(transport);
-    return (await inTime(first[1], patienceMs)) ?? given ?? own(transport);
+    return (await awaitOrNull(first[1], sharedWaitMs)) ?? given ?? own(transport);
   };
   return {
     with: async (transport, signal, call) => {
-      const used = await untilAborted(token(transport), signal);
+      const used = await awaitUnlessAborted(token(transport), signal);
       try {
         return await call(used);
       } catch (error) {
         if (!isTokenRefused(error)) throw error;
         // Another call may have fetched a new token meanwhile.
         if (given === used) given = null;
-        return await call(await untilAborted(token(transport), signal));
+        return await call(await awaitUnlessAborted(token(transport), signal));
       }
     },
   };
 }
 
 /** The promise's value, or null if it rejects or times out. */
-async function inTime<T>(asked: Promise<T>, ms: number): Promise<T | null> {
+async function awaitOrNull<T>(asked: Promise<T>, ms: number): Promise<T | null> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<null>((resolve) => {
     timer = setTimeout(() => resolve(null), ms);
@@ -165,7 +165,7 @@ const refusal = z.object({ code: z.number().int(), message: z.string().max(200) 
  * own is not quoted, because it may echo the password.
  */
 function refusedLogin(
-  asked: Asked,
+  asked: MemberRequest,
   name: string,
   { said, status }: { readonly said: unknown; readonly status: number },
 ): EtcdRefused {

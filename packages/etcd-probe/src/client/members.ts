@@ -36,7 +36,7 @@ const list: z.ZodType<readonly ListedMember[]> = z
   );
 
 /** Lists the members from this member's own data. By default, 3.5 and later would need a quorum for it. */
-export function memberList(caller: Caller, options: CallOptions): Promise<readonly ListedMember[]> {
+export function listMembers(caller: Caller, options: CallOptions): Promise<readonly ListedMember[]> {
   return askFor(caller, { ...options, path: '/v3/cluster/member/list', body: { linearizable: false } }, list);
 }
 
@@ -51,7 +51,7 @@ const alarms: z.ZodType<readonly Alarm[]> = z
   .transform((read) => read.alarms.map(({ memberID, alarm }) => ({ memberId: memberID, alarm })));
 
 /** Lists the cluster's alarms. Even this read adds a Raft log entry, so polling uses `status.errors` instead. */
-export function clusterAlarms(caller: Caller, options: CallOptions): Promise<readonly Alarm[]> {
+export function listClusterAlarms(caller: Caller, options: CallOptions): Promise<readonly Alarm[]> {
   return askFor(caller, { ...options, path: '/v3/maintenance/alarm', body: { action: 'GET' } }, alarms);
 }
 

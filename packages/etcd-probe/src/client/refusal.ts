@@ -1,5 +1,5 @@
 import { MemberRefused } from '@moult/member-probe';
-import type { Asked, Heard } from '@moult/member-probe/internal';
+import type { MemberRequest, Heard } from '@moult/member-probe/internal';
 import { tryParseJson } from '@moult/service';
 import { z } from 'zod';
 
@@ -26,7 +26,7 @@ export class EtcdRefused extends MemberRefused {
   /** The gRPC status code, which etcd also includes in JSON errors. Null for plain-text responses. */
   readonly code: number | null;
 
-  constructor(asked: Asked, code: number | null, says: string) {
+  constructor(asked: MemberRequest, code: number | null, says: string) {
     super(asked, says);
     this.code = code;
   }
@@ -40,7 +40,7 @@ export class EtcdRefused extends MemberRefused {
 }
 
 /** Parses an error response: etcd's JSON, or else the HTTP status and the text. */
-export function readRefusal(asked: Asked, text: string, status: number): EtcdRefused {
+export function readRefusal(asked: MemberRequest, text: string, status: number): EtcdRefused {
   const read = refusal.safeParse(tryParseJson(text));
   if (read.success) return new EtcdRefused(asked, read.data.code, read.data.message);
   // The gateway of 3.4 responds to an unknown path with a plain-text "Not Found".

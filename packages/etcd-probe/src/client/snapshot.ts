@@ -1,6 +1,6 @@
 import { type CallOptions, MemberUnreadable, parseAnswer } from '@moult/member-probe';
 import {
-  type Asked,
+  type MemberRequest,
   type ByteSink,
   downloadOptions,
   receiveSnapshot as receive,
@@ -43,15 +43,18 @@ export function receiveSnapshot(
   const maxBytes = options.maxBytes ?? defaultMaxSnapshotBytes;
   const question = { ...downloadOptions(options, stallMs), path: '/v3/maintenance/snapshot', body: {} };
   return receive({ sink, maxBytes }, (take) =>
-    withAnswer(caller, question, ({ body }, asked) => take(blobsOf(body, asked), asked)),
+    withAnswer(caller, question, ({ body }, asked) => take(streamBlobs(body, asked), asked)),
   );
 }
 
-async function* blobsOf(body: AsyncIterable<Uint8Array>, asked: Asked): AsyncGenerator<Uint8Array> {
-  for await (const text of linesOf(body, asked)) yield blobOf(text, asked);
+async function* streamBlobs(
+  body: AsyncIterable<Uint8Array>,
+  asked: MemberRequest,
+): AsyncGenerator<Uint8Array> {
+  for await (const text of streamLines(body, asked)) yield blobOf(text, asked);
 }
 
-function blobOf(text: string, asked: Asked): Uint8Array {
+function blobOf(text: string, asked: MemberRequest): Uint8Array {
   const read = parseAnswer({ asked, text }, line);
   if ('error' in read) {
     const { grpc_code: older, code: newer, message } = read.error;
@@ -60,7 +63,7 @@ function blobOf(text: string, asked: Asked): Uint8Array {
   return Buffer.from(read.result.blob, 'base64');
 }
 
-async function* linesOf(body: AsyncIterable<Uint8Array>, asked: Asked): AsyncGenerator<string> {
+async function* streamLines(body: AsyncIterable<Uint8Array>, asked: MemberRequest): AsyncGenerator<string> {
   let kept: Uint8Array[] = [];
   let size = 0;
   for await (const chunk of body) {

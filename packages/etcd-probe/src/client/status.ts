@@ -50,7 +50,7 @@ const status: z.ZodType<MemberStatus> = z
   }));
 
 /** The member's own status. */
-export function memberStatus(caller: Caller, options: CallOptions): Promise<MemberStatus> {
+export function readMemberStatus(caller: Caller, options: CallOptions): Promise<MemberStatus> {
   return askFor(caller, { ...options, path: '/v3/maintenance/status', body: {} }, status);
 }
 
@@ -65,7 +65,7 @@ const versions: z.ZodType<Versions> = z
   .transform(({ etcdserver, etcdcluster }) => ({ server: etcdserver, cluster: etcdcluster }));
 
 /** Reads the server and cluster versions. `/version` needs no login. */
-export function memberVersions(caller: Caller, options: CallOptions): Promise<Versions> {
+export function readMemberVersions(caller: Caller, options: CallOptions): Promise<Versions> {
   return askFor(caller, { ...options, path: '/version' }, versions);
 }
 
@@ -75,7 +75,7 @@ export type HealthPage = { readonly kind: 'well' } | { readonly kind: 'unwell'; 
 const health = z.object({ health: z.enum(['true', 'false']), reason: z.string().default('') });
 
 /** Queries `/health`. Without a quorum, the request blocks for 1 s in 3.4 and 7 s in 3.5, according to etcd's source. */
-export async function memberHealth(caller: Caller, options: CallOptions): Promise<HealthPage> {
+export async function readMemberHealth(caller: Caller, options: CallOptions): Promise<HealthPage> {
   const answer = await ask(caller, { ...options, path: '/health', accept: [503] });
   const read = parseAnswer(answer, health);
   if (read.health === 'true') return { kind: 'well' };
@@ -92,14 +92,14 @@ export async function memberHealth(caller: Caller, options: CallOptions): Promis
 export type Live = 'live' | 'not-live' | 'unsupported';
 
 /** Queries `/livez`. `/readyz` is not used, because it does the same quorum read as `/health`. */
-export async function memberLive(caller: Caller, options: CallOptions): Promise<Live> {
+export async function readMemberLiveness(caller: Caller, options: CallOptions): Promise<Live> {
   const { status: code } = await ask(caller, { ...options, path: '/livez', accept: [404, 503] });
   if (code === 404) return 'unsupported';
   return code === 200 ? 'live' : 'not-live';
 }
 
 /** The member's backend quota in bytes, or null if its metrics lack it. Before 3.6, the status does not include it. */
-export async function memberQuota(caller: Caller, options: CallOptions): Promise<number | null> {
+export async function readMemberQuota(caller: Caller, options: CallOptions): Promise<number | null> {
   return quotaIn((await ask(caller, { ...options, path: '/metrics' })).text);
 }
 

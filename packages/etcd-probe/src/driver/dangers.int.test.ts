@@ -4,14 +4,14 @@ import { join } from 'node:path';
 
 import { EtcdRefused } from '../client/refusal.js';
 import type { ServiceDriver } from '@moult/rolling-upgrade';
-import type { MemberSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedMember } from '@moult/rolling-upgrade/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type Login, newLogin } from '../client/login.js';
-import { etcdSecretNames, newEtcdSecrets } from '../secrets/new-etcd-secrets.js';
+import { etcdSecretNames, generateEtcdSecrets } from '../secrets/new-etcd-secrets.js';
 import { snapshotFolder } from '../snapshot/store.js';
-import { until } from '@moult/member-fixture';
+import { pollUntil } from '@moult/member-fixture';
 import { Cluster } from '../test-support/cluster.js';
-import { healthy, lookAt } from '../test-support/looks.js';
+import { healthy, observeHealth } from '../test-support/observe-health.js';
 import { etcdDriver } from './driver.js';
 import { etcdRules } from './rules.js';
 
@@ -31,7 +31,7 @@ function driverOf(cluster: Cluster, login?: Login): ServiceDriver {
   });
 }
 
-const digestOf = ({ answer }: MemberSeen): string =>
+const digestOf = ({ answer }: ObservedMember): string =>
   answer.kind === 'answered' ? (answer.digest ?? '') : '';
 
 const names = ['etcd-1', 'etcd-2', 'etcd-3'];
@@ -45,12 +45,12 @@ describe.each(['3.4.23', '3.5.16'] as const)('a real cluster of %s', (version) =
       const refused = await leader.client.writeKey({ key: 'large', value }).catch((error: unknown) => error);
       return refused instanceof EtcdRefused && refused.says.includes('space exceeded') ? true : null;
     };
-    await until('the quota', full);
-    await until('the alarm', async () => ((await leader.client.alarms()).length > 0 ? true : null));
+    await pollUntil('the quota', full);
+    await pollUntil('the alarm', async () => ((await leader.client.alarms()).length > 0 ? true : null));
     const { unsafe } = await driverOf(cluster).look(names);
     expect(unsafe.length).toBeGreaterThan(0);
     for (const one of unsafe) expect(one).toMatchObject({ setting: 'alarm', value: 'NOSPACE' });
-    expect((await lookAt(cluster)).kind).toBe('unhealthy');
+    expect((await observeHealth(cluster)).kind).toBe('unhealthy');
   });
 
   it('with a learner that never started is healthy, but unsafe to upgrade', async () => {
@@ -59,7 +59,7 @@ describe.each(['3.4.23', '3.5.16'] as const)('a real cluster of %s', (version) =
     const [member] = cluster.members;
     const late = ['member', 'add', 'late', '--learner', '--peer-urls=http://127.0.0.1:1'];
     // etcd accepts a new member only after all members have been connected for five seconds.
-    await until('the learner', async () => {
+    await pollUntil('the learner', async () => {
       const added = member?.run(['/usr/bin/etcdctl', endpoint, ...late]).catch(() => null);
       return (await added) ?? null;
     });
@@ -80,7 +80,7 @@ describe.each(['3.4.23', '3.5.16'] as const)('a real cluster of %s', (version) =
     const { unsafe, members } = await driverOf(cluster).look(names);
     expect(new Set(members.map(digestOf)).size).toBe(2);
     expect(unsafe).toMatchObject([{ node: victim.spec.node, setting: 'data' }]);
-    expect((await lookAt(cluster)).reasons).toMatchObject([{ kind: 'unequal-hashes' }]);
+    expect((await observeHealth(cluster)).reasons).toMatchObject([{ kind: 'unequal-hashes' }]);
   });
 
   it('whose CORRUPT alarm names the wrong member is told the command that removes the right one', async () => {
@@ -93,9 +93,9 @@ describe.each(['3.4.23', '3.5.16'] as const)('a real cluster of %s', (version) =
     await cluster.settled();
     const alarm = { action: 'ACTIVATE', memberID: (await blamed.client.status()).memberId, alarm: 'CORRUPT' };
     await fetch(`${leader.url}/v3/maintenance/alarm`, { method: 'POST', body: JSON.stringify(alarm) });
-    const look = async () => (await driverOf(cluster).look(names)).members;
+    const observe = async () => (await driverOf(cluster).look(names)).members;
     const listCommands = async () =>
-      (await look()).flatMap(({ node, answer: { problems = [] } }) =>
+      (await observe()).flatMap(({ node, answer: { problems = [] } }) =>
         problems.flatMap(({ remedy }) => (remedy?.command ? { node, words: remedy.command.words } : [])),
       );
     await expect.poll(listCommands).toMatchObject([{ node: victim.spec.node }]);
@@ -104,9 +104,11 @@ describe.each(['3.4.23', '3.5.16'] as const)('a real cluster of %s', (version) =
     const endpoints = `--endpoints=${cluster.members.map(({ url }) => url).join()}`;
     // etcd removes a member only after the others have been connected for five seconds.
     for (const line of advised)
-      await until(line, () => leader.run([...`/usr/bin/${line}`.split(' '), endpoints]).catch(() => null));
+      await pollUntil(line, () =>
+        leader.run([...`/usr/bin/${line}`.split(' '), endpoints]).catch(() => null),
+      );
     const countHealthy = async () =>
-      (await look()).filter(({ answer }) => answer.kind === 'answered' && answer.healthy).length;
+      (await observe()).filter(({ answer }) => answer.kind === 'answered' && answer.healthy).length;
     await expect.poll(countHealthy).toBe(2);
   });
 
@@ -115,8 +117,8 @@ describe.each(['3.4.23', '3.5.16'] as const)('a real cluster of %s', (version) =
     const [one, other] = await cluster.followers();
     await one.kill();
     await other.kill();
-    const health = await until('the leader to step down', async () => {
-      const seen = await lookAt(cluster);
+    const health = await pollUntil('the leader to step down', async () => {
+      const seen = await observeHealth(cluster);
       return seen.leader === null ? seen : null;
     });
     expect(health).toMatchObject({ kind: 'unhealthy', failureTolerance: -2 });
@@ -160,13 +162,13 @@ describe.each(['3.4.23', '3.5.16'] as const)('a real cluster of %s', (version) =
     await member?.stop();
     // The first login happens while the first member to be queried is down.
     const late = driverOf(cluster, newLogin({ name: 'root', password: 'not-a-secret' }));
-    await until('the others to answer', async () => {
+    await pollUntil('the others to answer', async () => {
       const [gone, ...others] = (await late.look(names)).members.map(({ answer }) => answer.kind);
       expect(gone).toBe('silent');
       return others.every((kind) => kind === 'answered') ? true : null;
     });
     await member?.startAgain();
-    await until(
+    await pollUntil(
       'an answer',
       async () => (await kept?.readKey('k', 'linearizable').catch(() => null)) ?? null,
     );
@@ -188,7 +190,7 @@ describe.each(['3.4.23', '3.5.16'] as const)('a real cluster of %s', (version) =
     await expect(ask({ ca })).rejects.toThrow();
     const day = 86_400_000;
     const validity = { notBefore: new Date(Date.now() - day), notAfter: new Date(Date.now() + day) };
-    const others = await newEtcdSecrets({ nodes: [], validity });
+    const others = await generateEtcdSecrets({ nodes: [], validity });
     const strange = others.get(etcdSecretNames.operator) ?? '';
     await expect(ask({ ca, cert: strange, key: strange })).rejects.toThrow();
     const forged = others.get(etcdSecretNames.clientAuthority) ?? '';

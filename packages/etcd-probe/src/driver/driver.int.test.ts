@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Ways } from '@moult/member-fixture';
+import { FaultyRoutes } from '@moult/member-fixture';
 import { driverConformance, type Subject } from '@moult/rolling-upgrade/conformance';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { EtcdClient } from '../client/client.js';
@@ -11,7 +11,7 @@ import { etcdDriver } from './driver.js';
 import { etcdRules } from './rules.js';
 
 /** Wraps a client so that the test can override what its member reports about itself. */
-function by(ways: Ways, node: string, client: EtcdClient): EtcdClient {
+function by(ways: FaultyRoutes, node: string, client: EtcdClient): EtcdClient {
   return {
     ...client,
     status: async (more) => {
@@ -33,7 +33,7 @@ describe.concurrent.each([
     folder = await mkdtemp(join(tmpdir(), 'etcd-driver-'));
     cluster = await Cluster.start({ version, tls });
     const nodes = cluster.members.map(({ spec }) => spec.node);
-    const ways = new Ways();
+    const ways = new FaultyRoutes();
     const driver = etcdDriver({
       rules: etcdRules({ electionTimeoutMs: 1_000 }),
       nodes,

@@ -164,7 +164,7 @@ describe('an observation', () => {
       return sevenOf;
     };
     const { driver } = fakeCluster({ hash, now: () => now });
-    for (let look = 0; look < 5; look += 1) {
+    for (let observation = 0; observation < 5; observation += 1) {
       await driver.look(['a', 'b']);
       now += 1_000;
     }

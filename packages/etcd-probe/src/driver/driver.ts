@@ -6,7 +6,7 @@ import type { ListedMember } from '../client/members.js';
 import { ownName } from '../health/names.js';
 import { writeSentinel } from '../sentinel/sentinel.js';
 import { saveSnapshot } from '../snapshot/save.js';
-import { etcdObserver } from './look.js';
+import { etcdObserver } from './observe.js';
 import type { EtcdDriverOptions } from './options.js';
 import { isTransient } from './outcome.js';
 

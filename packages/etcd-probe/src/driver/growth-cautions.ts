@@ -1,5 +1,5 @@
 import type { EtcdClient } from '../client/client.js';
-import type { MemberFacts } from '../gather/seen.js';
+import type { MemberFacts } from '../gather/observation.js';
 import { adviseCompaction, adviseShrinking, type EtcdctlAccess } from '../health/etcdctl.js';
 
 const mib = 2 ** 20;

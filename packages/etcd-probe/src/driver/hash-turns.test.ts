@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { EtcdClient } from '../client/client.js';
 import type { HashKv } from '../client/hash-kv.js';
-import type { MemberReport } from '../gather/seen.js';
+import type { MemberReport } from '../gather/observation.js';
 import { HashTurns } from './hash-turns.js';
 
 const answered = {

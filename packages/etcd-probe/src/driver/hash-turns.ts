@@ -1,14 +1,14 @@
 import { linkedSignal, Saves } from '@moult/member-probe/internal';
 import type { EtcdClient } from '../client/client.js';
 import { hashRound } from '../gather/hash-round.js';
-import type { HashSeen, MemberReport } from '../gather/seen.js';
+import type { ObservedHash, MemberReport } from '../gather/observation.js';
 import type { DriverContext } from './options.js';
 
 /** The data hashes of all members from one round of queries, with the round's end time and duration. */
 interface Round {
   readonly at: number;
   readonly tookMs: number;
-  readonly hashes: readonly HashSeen[];
+  readonly hashes: readonly ObservedHash[];
 }
 
 /** The rounds of one set of responding members. Safety rule: no hash is reused after a member was unreachable or has changed its version. */
@@ -46,7 +46,7 @@ export class HashTurns {
   async next(
     clients: readonly (EtcdClient | null)[],
     reports: readonly MemberReport[],
-  ): Promise<readonly HashSeen[]> {
+  ): Promise<readonly ObservedHash[]> {
     const { now, callMs } = this.#context;
     const who = reports.map(responderKey).join(' ');
     // The first wait gets half of the call's deadline, because the status queries have used part of it.

@@ -1,16 +1,16 @@
 import { answersOf } from '@moult/member-probe';
 import type { UnsafeSetting } from '@moult/rolling-upgrade/internal';
-import type { ClusterSeen } from '../gather/seen.js';
+import type { ClusterObservation } from '../gather/observation.js';
 import { unequalHashes } from '../health/hashes.js';
 import { nameOf } from '../health/names.js';
 import { describeHashes } from '../health/reason.js';
 
 /** Settings that make an upgrade unsafe. etcd's upgrade guides require a cluster without learners and alarms. */
-export function unsafeSettings(seen: ClusterSeen): readonly UnsafeSetting[] {
+export function unsafeSettings(seen: ClusterObservation): readonly UnsafeSetting[] {
   return once([...learners(seen), ...neverStarted(seen), ...alarms(seen), ...differing(seen)]);
 }
 
-function learners(seen: ClusterSeen): readonly UnsafeSetting[] {
+function learners(seen: ClusterObservation): readonly UnsafeSetting[] {
   const because = 'a learner has no vote; promote it or remove it first';
   return answersOf(seen).flatMap(({ members }) =>
     members
@@ -19,7 +19,7 @@ function learners(seen: ClusterSeen): readonly UnsafeSetting[] {
   );
 }
 
-function neverStarted(seen: ClusterSeen): readonly UnsafeSetting[] {
+function neverStarted(seen: ClusterObservation): readonly UnsafeSetting[] {
   const because = 'a member was added and has never started; start it or remove it first';
   return answersOf(seen).flatMap(({ members }) =>
     members
@@ -32,7 +32,7 @@ function neverStarted(seen: ClusterSeen): readonly UnsafeSetting[] {
 const raised = /^memberID:(\d+)\s+alarm:(\w+)$/;
 
 /** Extracts the active alarms from the members' status, where each appears as `memberID:… alarm:NOSPACE`. */
-function alarms(seen: ClusterSeen): readonly UnsafeSetting[] {
+function alarms(seen: ClusterObservation): readonly UnsafeSetting[] {
   const all = answersOf(seen);
   return all.flatMap(({ status, members }) =>
     status.errors.flatMap((text) => {
@@ -51,7 +51,7 @@ const alarmDescriptions: Readonly<Record<string, string>> = {
   CORRUPT: 'the data of this member differs from the others’; it has to be replaced by a fresh copy first',
 };
 
-function differing(seen: ClusterSeen): readonly UnsafeSetting[] {
+function differing(seen: ClusterObservation): readonly UnsafeSetting[] {
   const found = unequalHashes(seen);
   if (found === null) return [];
   const counts = new Map<number, number>();

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import type { ServiceDriver } from '@moult/rolling-upgrade';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { snapshotFolder } from '../snapshot/store.js';
-import { until } from '@moult/member-fixture';
+import { pollUntil } from '@moult/member-fixture';
 import { Cluster } from '../test-support/cluster.js';
-import { healthy } from '../test-support/looks.js';
+import { healthy } from '../test-support/observe-health.js';
 import { etcdDriver } from './driver.js';
 import { etcdRules } from './rules.js';
 
@@ -87,12 +87,12 @@ describe('an upgrade of a real cluster from 3.4.23 to 3.5.16, member by member',
 
   it('raises the cluster version at the end, and the old binary refuses the data', async () => {
     const [follower] = await cluster.followers();
-    await until('the cluster to rise', async () =>
+    await pollUntil('the cluster to rise', async () =>
       (await follower.client.versions()).cluster === '3.5.0' ? true : null,
     );
     // Expect etcd's own error message, because the member could be unreachable for any reason.
     await follower.replace('3.4.23', /invalid downgrade; server version is lower than determined cluster/);
-    const state = await until('the old process to exit', async () => {
+    const state = await pollUntil('the old process to exit', async () => {
       const { State } = await (await follower.engine()).inspect();
       return State.Running ? null : State;
     });

@@ -3,10 +3,10 @@ import { linkedSignal, reasonOf, reportOf } from '@moult/member-probe/internal';
 import type { EtcdClient } from '../client/client.js';
 import type { HealthPage, Live } from '../client/status.js';
 import { hashRound } from './hash-round.js';
-import type { ClusterSeen, HashSeen, MemberFacts, MemberReport } from './seen.js';
+import type { ClusterObservation, ObservedHash, MemberFacts, MemberReport } from './observation.js';
 
 /** Options of an observation. */
-export interface LookOptions extends CallOptions {
+export interface ObservationOptions extends CallOptions {
   /** Returns the current time in milliseconds since the epoch. */
   readonly now: () => number;
   /** `no` skips the hashes, for which members read all their data. Default: `yes`. */
@@ -17,13 +17,16 @@ export interface LookOptions extends CallOptions {
  * Queries all members in parallel, then hashes their data at a common revision. A member that fails is reported as unreachable (`silent`).
  * Rejects only if the signal aborts.
  */
-export async function look(clients: readonly EtcdClient[], options: LookOptions): Promise<ClusterSeen> {
+export async function look(
+  clients: readonly EtcdClient[],
+  options: ObservationOptions,
+): Promise<ClusterObservation> {
   const at = options.now();
   const link = linkedSignal(options.signal);
   try {
     const inner = { ...options, signal: link.signal };
     const members = await Promise.all(
-      clients.map((client) => reportOf(client.label, inner, () => memberFacts(client, inner))),
+      clients.map((client) => reportOf(client.label, inner, () => readMemberFacts(client, inner))),
     );
     if (options.hashes === 'no') return { at, members };
     const hashes = await hashRound(clients, members, inner);
@@ -34,25 +37,25 @@ export async function look(clients: readonly EtcdClient[], options: LookOptions)
 }
 
 /** Queries one member for its own state, without the hash. */
-export async function memberFacts(client: EtcdClient, options: CallOptions): Promise<MemberFacts> {
+export async function readMemberFacts(client: EtcdClient, options: CallOptions): Promise<MemberFacts> {
   const [status, members, health, live] = await Promise.all([
     client.status(options),
     client.members(options),
-    healthOf(client, options),
-    liveOf(client, options),
+    queryHealth(client, options),
+    queryLiveness(client, options),
   ]);
   const hash = { kind: 'unread', because: 'it was not requested' } as const;
   return { kind: 'answered', status, members, health, live, hash };
 }
 
 /** Adds the hash to a member's report. */
-export function withHash(report: MemberReport, hash: HashSeen | undefined): MemberReport {
+export function withHash(report: MemberReport, hash: ObservedHash | undefined): MemberReport {
   if (report.answer.kind === 'silent' || hash === undefined) return report;
   return { ...report, answer: { ...report.answer, hash } };
 }
 
 /** Queries `/health`, which blocks without a quorum. The member is then unhealthy, not unreachable. */
-async function healthOf(client: EtcdClient, options: CallOptions): Promise<HealthPage> {
+async function queryHealth(client: EtcdClient, options: CallOptions): Promise<HealthPage> {
   try {
     return await client.health(options);
   } catch (error) {
@@ -62,7 +65,7 @@ async function healthOf(client: EtcdClient, options: CallOptions): Promise<Healt
 }
 
 /** Queries `/livez`. A failed request alone does not make the member unhealthy. */
-async function liveOf(client: EtcdClient, options: CallOptions): Promise<Live | 'unread'> {
+async function queryLiveness(client: EtcdClient, options: CallOptions): Promise<Live | 'unread'> {
   try {
     return await client.live(options);
   } catch {

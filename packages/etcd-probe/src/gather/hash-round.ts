@@ -1,7 +1,7 @@
 import type { CallOptions } from '@moult/member-probe';
 import { reasonOf } from '@moult/member-probe/internal';
 import type { EtcdClient } from '../client/client.js';
-import type { HashSeen, MemberReport } from './seen.js';
+import type { ObservedHash, MemberReport } from './observation.js';
 
 /**
  * Reads every reachable member's hash at the highest revision that all of them have, so that concurrent writes make no difference.
@@ -11,13 +11,13 @@ export function hashRound(
   clients: readonly (EtcdClient | null)[],
   reports: readonly MemberReport[],
   options: CallOptions,
-): Promise<readonly HashSeen[]> {
+): Promise<readonly ObservedHash[]> {
   const revisions = reports.flatMap(({ answer }) =>
     answer.kind === 'answered' ? [answer.status.revision] : [],
   );
   const common = Math.min(...revisions);
   return Promise.all(
-    reports.map(async ({ answer }, index): Promise<HashSeen> => {
+    reports.map(async ({ answer }, index): Promise<ObservedHash> => {
       const client = clients[index] ?? null;
       if (answer.kind === 'silent' || client === null)
         return { kind: 'unread', because: 'it does not answer' };

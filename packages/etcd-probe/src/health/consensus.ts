@@ -1,6 +1,6 @@
 import { answersOf, consensusAmong } from '@moult/member-probe';
 import { type Consensus as CommonConsensus, mostFrequent } from '@moult/member-probe/internal';
-import type { ClusterSeen } from '../gather/seen.js';
+import type { ClusterObservation } from '../gather/observation.js';
 import { leaderName, voterNames } from './names.js';
 
 /** The majority view of the members that responded. */
@@ -9,7 +9,7 @@ export interface Consensus extends CommonConsensus {
 }
 
 /** Computes the majority view. `furthest` is the highest applied index. */
-export function consensusOf(seen: ClusterSeen): Consensus {
+export function consensusOf(seen: ClusterObservation): Consensus {
   const facts = answersOf(seen);
   const clusterIds = facts.map(({ status }) => status.clusterId);
   const views = facts.map((one) => ({

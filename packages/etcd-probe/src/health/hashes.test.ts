@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { seenWith } from '../test-support/seen.js';
+import { buildObservation } from '../test-support/observations.js';
 import { findCorruptMember } from './hashes.js';
 
 const corrupt = 'memberID:2 alarm:CORRUPT';
@@ -11,7 +11,7 @@ test.each<[string, string, (number | null)[], string | null]>([
   ['one is unreachable', corrupt, [7, 8, null], null],
   ['the alarm is about the quota', 'memberID:2 alarm:NOSPACE', [8, 7, 7], null],
 ])('the corrupt member if %s', (_, alarm, hashes, expected) => {
-  const seen = seenWith((facts) => {
+  const seen = buildObservation((facts) => {
     const hash = hashes[Number(facts.status.memberId) - 1] ?? null;
     if (hash === null) return null;
     const status = { ...facts.status, errors: [alarm] };

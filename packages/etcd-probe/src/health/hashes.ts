@@ -1,5 +1,5 @@
 import type { HashRead } from '../client/hash-kv.js';
-import type { ClusterSeen } from '../gather/seen.js';
+import type { ClusterObservation } from '../gather/observation.js';
 import { ownName } from './names.js';
 import type { UnequalHashes } from './reason.js';
 
@@ -7,7 +7,7 @@ import type { UnequalHashes } from './reason.js';
  * The members whose data differs, or null. Only hashes with the same revision and compaction are compared, because compaction changes the
  * hash of the same data.
  */
-export function unequalHashes({ members }: ClusterSeen): UnequalHashes | null {
+export function unequalHashes({ members }: ClusterObservation): UnequalHashes | null {
   const read = members.flatMap(({ answer }) =>
     answer.kind === 'answered' && answer.hash.kind === 'read'
       ? [{ member: ownName(answer), ...answer.hash }]
@@ -26,7 +26,7 @@ export function unequalHashes({ members }: ClusterSeen): UnequalHashes | null {
  * The name of the member that has caused a CORRUPT alarm, or null. Safety rule: every member must report a hash, and all others must agree,
  * because the alarm names a follower even if the leader is the corrupt one.
  */
-export function findCorruptMember(seen: ClusterSeen): string | null {
+export function findCorruptMember(seen: ClusterObservation): string | null {
   const hasAlarm = seen.members.some(
     ({ answer }) =>
       answer.kind === 'answered' && answer.status.errors.some((text) => text.endsWith('alarm:CORRUPT')),

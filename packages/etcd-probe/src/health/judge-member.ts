@@ -1,6 +1,6 @@
 import { leaderReasons, progressReasons } from '@moult/member-probe';
 import { judgeReport } from '@moult/member-probe/internal';
-import type { ClusterSeen, MemberFacts, MemberReport } from '../gather/seen.js';
+import type { ClusterObservation, MemberFacts, MemberReport } from '../gather/observation.js';
 import type { Consensus } from './consensus.js';
 import type { HealthBounds, MemberHealth, MemberNumbers } from './health.js';
 import { leaderName, ownName, voterNames } from './names.js';
@@ -8,7 +8,7 @@ import type { MemberReason } from './reason.js';
 
 /** The observation, majority view and thresholds with which a member is compared. */
 export interface Standard {
-  readonly seen: ClusterSeen;
+  readonly seen: ClusterObservation;
   readonly consensus: Consensus;
   readonly bounds: HealthBounds;
 }

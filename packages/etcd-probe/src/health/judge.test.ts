@@ -1,24 +1,24 @@
 import { describe, expect, it } from 'vitest';
 import type { MemberStatus } from '../client/status.js';
-import type { ClusterSeen, MemberFacts } from '../gather/seen.js';
-import { seenWith } from '../test-support/seen.js';
+import type { ClusterObservation, MemberFacts } from '../gather/observation.js';
+import { buildObservation } from '../test-support/observations.js';
 import { judge } from './judge.js';
 import { printHealth } from './health.js';
 import { describeReason } from './reason.js';
 
-const reasons = (seen: ClusterSeen): readonly string[] => judge(seen).reasons.map(describeReason);
+const reasons = (seen: ClusterObservation): readonly string[] => judge(seen).reasons.map(describeReason);
 
 /** The observation with one member's status changed. */
-function withStatus(who: string, change: Partial<MemberStatus>): ClusterSeen {
-  return seenWith((facts, name) =>
+function withStatus(who: string, change: Partial<MemberStatus>): ClusterObservation {
+  return buildObservation((facts, name) =>
     name === who ? { ...facts, status: { ...facts.status, ...change } } : facts,
   );
 }
-const withFacts = (who: string, change: Partial<MemberFacts>): ClusterSeen =>
-  seenWith((facts, name) => (name === who ? { ...facts, ...change } : facts));
+const withFacts = (who: string, change: Partial<MemberFacts>): ClusterObservation =>
+  buildObservation((facts, name) => (name === who ? { ...facts, ...change } : facts));
 
 it('a whole cluster is healthy, and may lose one', () => {
-  expect(printHealth(judge(seenWith()))).toBe(
+  expect(printHealth(judge(buildObservation()))).toBe(
     [
       'healthy, leader etcd-1, term 4, 3 of 3 voters healthy, survives 1 more',
       '  etcd-1  healthy  leader  3.5.16  term 4  index 100 (0 behind)',
@@ -31,10 +31,10 @@ it('a whole cluster is healthy, and may lose one', () => {
 const isLearner = 'is a learner and has no vote';
 
 describe('a cluster is not healthy any more', () => {
-  it.each<[string, ClusterSeen, string]>([
+  it.each<[string, ClusterObservation, string]>([
     [
       'is unreachable',
-      seenWith((facts, name) => (name === 'etcd-2' ? null : facts)),
+      buildObservation((facts, name) => (name === 'etcd-2' ? null : facts)),
       'etcd-2 does not answer: no answer within 2000 ms',
     ],
     [
@@ -72,7 +72,7 @@ describe('a cluster is not healthy any more', () => {
   });
 
   it('when a voter was not queried, or one was queried twice in place of another', () => {
-    const { at, members } = seenWith();
+    const { at, members } = buildObservation();
     expect(reasons({ at, members: members.slice(0, 2) })).toEqual([
       'etcd-3 (https://10.0.0.3:2380) is a voter but was not queried',
       '2 healthy voters of 3 cannot tolerate a failure',
@@ -86,13 +86,13 @@ describe('a cluster is not healthy any more', () => {
 
   it('when a member was added and has never started', () => {
     const late = { id: '255', name: null, learner: false, peerUrls: ['https://10.0.0.4:2380'] };
-    const seen = seenWith((facts) => ({ ...facts, members: [...facts.members, late] }));
+    const seen = buildObservation((facts) => ({ ...facts, members: [...facts.members, late] }));
     expect(reasons(seen)).toContain('the member ff (https://10.0.0.4:2380) was added and has never started');
     expect(judge(seen).voters).toContain('ff');
   });
 
   it('when an answer is older than the bound', () => {
-    const { members } = seenWith();
+    const { members } = buildObservation();
     expect(judge({ at: 60_000, members }).members[0]).toMatchObject({ kind: 'unknown', numbers: null });
   });
 
@@ -110,12 +110,12 @@ describe('a cluster is not healthy any more', () => {
 
 it('a learner that never started does not affect the voters’ health', () => {
   const late = { id: '255', name: null, learner: true, peerUrls: ['https://10.0.0.4:2380'] };
-  const seen = seenWith((facts) => ({ ...facts, members: [...facts.members, late] }));
+  const seen = buildObservation((facts) => ({ ...facts, members: [...facts.members, late] }));
   expect(judge(seen)).toMatchObject({ kind: 'healthy', healthyVoters: 3, failureTolerance: 1 });
   expect(judge(seen).notes).toEqual([
     `ff (https://10.0.0.4:2380) ${isLearner}; promote or remove it before you upgrade or add another member`,
   ]);
-  expect(judge(seenWith())).not.toHaveProperty('notes');
+  expect(judge(buildObservation())).not.toHaveProperty('notes');
 });
 
 it('hashes after different compactions are not compared: they differ for the same data', () => {

@@ -1,7 +1,7 @@
 import { answersOf } from '@moult/member-probe';
 import { judgeCluster, membersAskedTwice } from '@moult/member-probe/internal';
 import type { ListedMember } from '../client/members.js';
-import type { ClusterSeen } from '../gather/seen.js';
+import type { ClusterObservation } from '../gather/observation.js';
 import { consensusOf } from './consensus.js';
 import { unequalHashes } from './hashes.js';
 import { type ClusterHealth, defaultBounds, type HealthBounds } from './health.js';
@@ -13,7 +13,7 @@ import type { ClusterReason } from './reason.js';
  * Evaluates the health of an observed cluster. Pure. Every voter must have been queried, must have responded itself, and must agree with
  * the others. Anything unknown counts as unhealthy.
  */
-export function judge(seen: ClusterSeen, bounds: HealthBounds = defaultBounds): ClusterHealth {
+export function judge(seen: ClusterObservation, bounds: HealthBounds = defaultBounds): ClusterHealth {
   const consensus = consensusOf(seen);
   const members = seen.members.map((report) => judgeMember(report, { seen, consensus, bounds }));
   const unequal = unequalHashes(seen);
@@ -31,7 +31,7 @@ export function judge(seen: ClusterSeen, bounds: HealthBounds = defaultBounds): 
  * Reports voters that were not queried, because their health is unknown. Learners do not affect health; the driver reports them as unsafe
  * settings.
  */
-function unasked(seen: ClusterSeen): readonly ClusterReason[] {
+function unasked(seen: ClusterObservation): readonly ClusterReason[] {
   const facts = answersOf(seen);
   const answered = new Set(facts.map(({ status }) => status.memberId));
   const listed = new Map(facts.flatMap(({ members }) => members.map((one) => [one.id, one] as const)));
@@ -51,7 +51,7 @@ function unasked(seen: ClusterSeen): readonly ClusterReason[] {
 }
 
 /** Notes about learners that were not queried. They do not affect health, and matter only when another member is added. */
-function notesOf(seen: ClusterSeen): readonly string[] {
+function notesOf(seen: ClusterObservation): readonly string[] {
   const facts = answersOf(seen);
   const answered = new Set(facts.map(({ status }) => status.memberId));
   const learners = new Map(

@@ -1,5 +1,5 @@
 import type { ListedMember } from '../client/members.js';
-import type { MemberFacts } from '../gather/seen.js';
+import type { MemberFacts } from '../gather/observation.js';
 
 /** A member's name, or its hexadecimal ID if it never started. */
 export function nameOf({ id, name }: ListedMember): string {

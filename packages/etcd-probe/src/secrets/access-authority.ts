@@ -1,7 +1,7 @@
 import { createHash, X509Certificate } from 'node:crypto';
 import {
   extendKeptAuthority,
-  newKeptAuthority,
+  createStoredAuthority,
   readAuthority,
   type Validity,
 } from '@moult/member-probe/internal/certificates';
@@ -43,13 +43,13 @@ export async function trustAccessAuthority(
 ): Promise<void> {
   if (!(await operators.list()).includes(authorities)) {
     // Safety rule: a listing can lag, so create the CA only on condition that there is none.
-    const made = await newAuthorityText(validity);
+    const made = await generateAuthorityPem(validity);
     await operators.ensure(authorities, () => made);
   }
-  if (hasExpired(await valueOf(operators, authorities), validity.notBefore))
-    await operators.replace(authorities, await newAuthorityText(validity));
-  const trusted = await valueOf(nodes, clientAuthority);
-  const all = together([trusted, trustedIn(await valueOf(operators, authorities)).join('')]);
+  if (hasExpired(await readSecret(operators, authorities), validity.notBefore))
+    await operators.replace(authorities, await generateAuthorityPem(validity));
+  const trusted = await readSecret(nodes, clientAuthority);
+  const all = together([trusted, trustedIn(await readSecret(operators, authorities)).join('')]);
   if (certificatesIn(all).length > certificatesIn(trusted).length) await nodes.replace(clientAuthority, all);
 }
 
@@ -64,9 +64,9 @@ export async function prepareAuthorities(
   { validity, isUsed }: { readonly validity: Validity; readonly isUsed: (authority: string) => boolean },
 ): Promise<AccessTrust> {
   const has = (await operators.list()).includes(authorities);
-  const [current, before] = keptAuthoritiesIn(has ? await valueOf(operators, authorities) : '');
+  const [current, before] = keptAuthoritiesIn(has ? await readSecret(operators, authorities) : '');
   const isKept = current !== undefined && before !== undefined && isUsed(nameOfAuthority(before));
-  const newest = isKept ? current : await newAuthorityText(validity);
+  const newest = isKept ? current : await generateAuthorityPem(validity);
   const oldest = isKept ? before : current;
   const next = newest + (oldest === undefined ? '' : await withExtendedCertificate(oldest, validity));
   await operators.replace(nextAuthorities, next);
@@ -91,14 +91,14 @@ async function withExtendedCertificate(authority: string, validity: Validity): P
  */
 export async function settleAuthorities(nodes: RenewableSecrets, operators: OperatorSecrets): Promise<void> {
   if (!(await operators.list()).includes(nextAuthorities)) return;
-  const next = await valueOf(operators, nextAuthorities);
-  const trusted = certificatesIn(await valueOf(nodes, clientAuthority));
+  const next = await readSecret(operators, nextAuthorities);
+  const trusted = certificatesIn(await readSecret(nodes, clientAuthority));
   if (trustedIn(next).every((one) => trusted.includes(one))) await operators.replace(authorities, next);
   await operators.delete([nextAuthorities]);
 }
 
 /** The CA certificates that an application needs to verify the members. Both sets during a rotation, which may finish or be undone. */
-export async function authoritiesOfMembers(nodes: Pick<RenewableSecrets, 'list' | 'read'>): Promise<string> {
+export async function readMemberAuthorities(nodes: Pick<RenewableSecrets, 'list' | 'read'>): Promise<string> {
   const names = (await nodes.list()).filter((name) => name.endsWith(clientAuthority));
   return together([...(await nodes.read(names)).values()]);
 }
@@ -117,10 +117,10 @@ function hasExpired(text: string, at: Date): boolean {
   return new Date(new X509Certificate(certificate).validTo) <= at;
 }
 
-function newAuthorityText(validity: Validity): Promise<string> {
-  return newKeptAuthority(accessAuthority, validity);
+function generateAuthorityPem(validity: Validity): Promise<string> {
+  return createStoredAuthority(accessAuthority, validity);
 }
 
-async function valueOf(store: Pick<RenewableSecrets, 'read'>, name: string): Promise<string> {
+async function readSecret(store: Pick<RenewableSecrets, 'read'>, name: string): Promise<string> {
   return (await store.read([name])).get(name) ?? '';
 }

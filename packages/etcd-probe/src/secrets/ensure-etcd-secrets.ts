@@ -1,4 +1,9 @@
-import { etcdSecretNames, type EtcdSecretsSpec, type NamedNode, newEtcdSecrets } from './new-etcd-secrets.js';
+import {
+  etcdSecretNames,
+  type EtcdSecretsSpec,
+  type NamedNode,
+  generateEtcdSecrets,
+} from './new-etcd-secrets.js';
 import { secretNamesOf } from './renew-etcd-secrets.js';
 
 /** A cluster's secret store, such as `ClusterSecrets` of `@moult/aws`. `ensure` never overwrites a secret. */
@@ -57,7 +62,7 @@ export async function ensureEtcdSecrets(
     await replaceOperator(store, spec.nodes, missing);
     return 'found';
   }
-  const secrets = await newEtcdSecrets(spec);
+  const secrets = await generateEtcdSecrets(spec);
   await writeSet(store, { wanted, present }, (name) => secrets.get(name) ?? beside.make());
   return 'created';
 }

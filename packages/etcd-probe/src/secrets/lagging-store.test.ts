@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { MemorySecrets } from '../test-support/memory-secrets.js';
 import { operatorSecretNames, trustAccessAuthority } from './access-authority.js';
 import { ensureEtcdSecrets } from './ensure-etcd-secrets.js';
-import { newEtcdSecrets } from './new-etcd-secrets.js';
+import { generateEtcdSecrets } from './new-etcd-secrets.js';
 import { writeRenewalStage } from './renew-etcd-secrets.js';
 
 const validity = { notBefore: new Date('2026-01-01'), notAfter: new Date('2036-01-01') };
@@ -29,14 +29,14 @@ test('an unfinished set is overwritten, and only secrets that are no longer want
     new Map(Object.entries({ unfinished: 'yes', 'peer-ca': 'old', 'peer-etcd-9': 'old' })),
   );
   expect(await ensureEtcdSecrets(store, spec)).toBe('created');
-  expect(await store.list()).toEqual([...(await newEtcdSecrets(spec)).keys()].sort());
+  expect(await store.list()).toEqual([...(await generateEtcdSecrets(spec)).keys()].sort());
   expect(store.kept.get('peer-ca')).not.toBe('old');
 });
 
 test.each([1, 2, 3, 4, 5])(
   'a set that is killed at write %i of being overwritten keeps no earlier secret',
   async (at) => {
-    const names = [...(await newEtcdSecrets(spec)).keys()].filter((name) => name !== 'peer-ca');
+    const names = [...(await generateEtcdSecrets(spec)).keys()].filter((name) => name !== 'peer-ca');
     const store = new MemorySecrets(new Map([...names, 'unfinished'].map((name) => [name, 'old'])));
     let writes = 0;
     store.onWrite = () => {
@@ -49,15 +49,17 @@ test.each([1, 2, 3, 4, 5])(
 );
 
 test('a rotation that begins again overwrites its copies', async () => {
-  const store = new SlowToForget(new Map([...(await newEtcdSecrets(spec)), ['renewal-new-peer-ca', 'old']]));
-  const set = { nodes: spec.nodes, make: () => newEtcdSecrets(spec) };
+  const store = new SlowToForget(
+    new Map([...(await generateEtcdSecrets(spec)), ['renewal-new-peer-ca', 'old']]),
+  );
+  const set = { nodes: spec.nodes, make: () => generateEtcdSecrets(spec) };
   await writeRenewalStage(store, set, { from: null, to: 'both-trusted' });
   expect(store.kept.get('renewal-new-peer-ca')).toContain('CERTIFICATE');
 });
 
 // Safety rule: a new CA would invalidate every application's certificate.
 test("a listing that misses the applications' CA does not replace it", async () => {
-  const [nodes, operators] = [new MemorySecrets(await newEtcdSecrets(spec)), new MemorySecrets()];
+  const [nodes, operators] = [new MemorySecrets(await generateEtcdSecrets(spec)), new MemorySecrets()];
   await trustAccessAuthority(nodes, operators, validity);
   const first = operators.kept.get(operatorSecretNames.authorities);
   operators.list = () => Promise.resolve([]);

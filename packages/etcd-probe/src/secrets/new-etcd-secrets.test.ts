@@ -1,6 +1,6 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { etcdSecretNames, newEtcdSecrets } from './new-etcd-secrets.js';
+import { etcdSecretNames, generateEtcdSecrets } from './new-etcd-secrets.js';
 
 const nodes = [
   { name: 'etcd-1', serviceAddress: '10.0.1.11' },
@@ -12,7 +12,7 @@ describe('the secrets of a cluster', () => {
   let secrets: ReadonlyMap<string, string>;
   const certificate = (name: string): X509Certificate => new X509Certificate(secrets.get(name) ?? '');
   beforeAll(async () => {
-    secrets = await newEtcdSecrets({ nodes, validity });
+    secrets = await generateEtcdSecrets({ nodes, validity });
   });
 
   it('are two CAs, two certificates per node, and the operator’s', () => {
@@ -60,12 +60,15 @@ describe('the secrets of a cluster', () => {
 
   it('of a CA come without its key, and are different each time', async () => {
     expect(secrets.get('peer-ca')).not.toContain('PRIVATE');
-    const others = await newEtcdSecrets({ nodes, validity });
+    const others = await generateEtcdSecrets({ nodes, validity });
     for (const [name, text] of secrets) expect(others.get(name)).not.toBe(text);
   });
 
   it('are not created for a node without an address', async () => {
-    const made = newEtcdSecrets({ nodes: [{ name: 'etcd-1', serviceAddress: 'etcd-1.local' }], validity });
+    const made = generateEtcdSecrets({
+      nodes: [{ name: 'etcd-1', serviceAddress: 'etcd-1.local' }],
+      validity,
+    });
     await expect(made).rejects.toThrow('etcd-1: "etcd-1.local" is not a valid address');
   });
 });

@@ -53,7 +53,7 @@ export interface AccessTrust {
  * its name, its service address and loopback, where the operator's tunnel ends.
  * Stores only the CAs' keys. Throws an Error that names a node with an invalid address.
  */
-export async function newEtcdSecrets({
+export async function generateEtcdSecrets({
   nodes,
   validity,
   applications,

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { etcdSecretNames, newEtcdSecrets } from './new-etcd-secrets.js';
+import { etcdSecretNames, generateEtcdSecrets } from './new-etcd-secrets.js';
 import { type RenewableSecrets, secretNamesOf, writeRenewalStage } from './renew-etcd-secrets.js';
 import {
   type RenewalDirection,
@@ -127,8 +127,8 @@ describe('a rotation', () => {
   let old: SecretSet;
   beforeAll(async () => {
     const spec = { nodes, validity };
-    old = await newEtcdSecrets(spec);
-    for (let count = 0; count < 3; count += 1) made.push(await newEtcdSecrets(spec));
+    old = await generateEtcdSecrets(spec);
+    for (let count = 0; count < 3; count += 1) made.push(await generateEtcdSecrets(spec));
   });
 
   /** Runs a rotation that is killed at the nth write and resumed from its record, while nodes restart at any moment. */
@@ -140,14 +140,14 @@ describe('a rotation', () => {
     const members = new Map(nodes.map(({ name }) => [name, store.now]));
     const refused = new Set<string>();
     let writes = 0;
-    const look = (): void => {
+    const observe = (): void => {
       for (const refusal of refusals(members, store.now)) refused.add(refusal);
     };
     store.onWrite = () => {
       writes += 1;
       // After every write, another member restarts.
       members.set(`etcd-${(writes % 3) + 1}`, store.now);
-      look();
+      observe();
       if (writes === write) throw new Killed();
     };
     let noted = nothing;
@@ -155,7 +155,7 @@ describe('a rotation', () => {
       everyNodeReads: () => {
         for (const { name } of nodes) {
           members.set(name, store.now);
-          look();
+          observe();
         }
       },
       note: (now: Noted) => void (noted = now),

@@ -11,7 +11,7 @@ export interface Sentinel {
 }
 
 /** A sentinel's state in a member's own data. `behind`: the member has not applied the write yet. */
-export type SentinelSeen =
+export type ObservedSentinel =
   | { readonly kind: 'readable' }
   | { readonly kind: 'behind'; readonly revision: number; readonly needed: number }
   | { readonly kind: 'missing'; readonly revision: number }
@@ -40,12 +40,12 @@ export async function readSentinel(
   member: EtcdClient,
   sentinel: Sentinel,
   options: CallOptions = {},
-): Promise<SentinelSeen> {
+): Promise<ObservedSentinel> {
   return judgeSentinel(sentinel, await member.readKey(sentinel.key, 'serializable', options));
 }
 
 /** Compares a member's keys with a sentinel. The keys and their revision must come from one response. Pure. */
-export function judgeSentinel(sentinel: Sentinel, { entries, revision }: KeysRead): SentinelSeen {
+export function judgeSentinel(sentinel: Sentinel, { entries, revision }: KeysRead): ObservedSentinel {
   const entry = entries.find(({ key }) => key === sentinel.key);
   if (entry !== undefined) {
     const same = textOf(entry) === sentinel.value && entry.modRevision === sentinel.revision;

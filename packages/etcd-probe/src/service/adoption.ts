@@ -1,5 +1,5 @@
 import type { AdoptionSupport } from '@moult/service';
-import { memberOf } from '../access/reach.js';
+import { connectToEtcd } from '../access/reach.js';
 import { EtcdRefused } from '../client/refusal.js';
 import { look } from '../gather/gather.js';
 import { judge } from '../health/judge.js';
@@ -29,9 +29,9 @@ export const etcdAdoption: AdoptionSupport = {
     },
     { pattern: /\betcd[cu]tl\b.*\bsnapshot["',\s]+restore\b/, says: 'restores a snapshot over the data' },
   ],
-  ping: async (connection, node, limits) => (await memberOf(connection, node)).versions(limits),
+  ping: async (connection, node, limits) => (await connectToEtcd(connection, node)).versions(limits),
   memberName: async (connection, node) => {
-    const client = await memberOf(connection, node);
+    const client = await connectToEtcd(connection, node);
     const [{ memberId }, members] = await Promise.all([client.status(), client.members()]);
     return members.find(({ id }) => id === memberId)?.name ?? BigInt(memberId).toString(16);
   },
@@ -52,9 +52,9 @@ export const etcdAdoption: AdoptionSupport = {
       next: `Write enable-grpc-gateway: true into ${file}, and restart one member after the other.`,
     };
   },
-  read: async (connection, node, key) => (await memberOf(connection, node)).readKey(key, 'linearizable'),
+  read: async (connection, node, key) => (await connectToEtcd(connection, node)).readKey(key, 'linearizable'),
   health: async (connection) => {
-    const clients = await Promise.all(connection.nodes.map((node) => memberOf(connection, node)));
+    const clients = await Promise.all(connection.nodes.map((node) => connectToEtcd(connection, node)));
     const { members, reasons } = judge(await look(clients, { now: connection.now, hashes: 'no' }));
     return {
       members: members.map(({ member, numbers }) => ({
@@ -66,7 +66,7 @@ export const etcdAdoption: AdoptionSupport = {
     };
   },
   certificatePorts: async (connection, node) => {
-    const members = await (await memberOf(connection, node.name)).members();
+    const members = await (await connectToEtcd(connection, node.name)).members();
     return (members.find(({ name }) => name === node.name)?.peerUrls ?? [])
       .map((url) => new URL(url))
       .filter(({ protocol }) => protocol === 'https:')

@@ -4,7 +4,7 @@ import type { BackupSupport, LoadInput, RestoreContext } from '@moult/service';
 import { listGrants } from '../access/grants.js';
 import { admit } from '../access/issue.js';
 import { ensureOperatorLogin } from '../access/operator-login.js';
-import { firstReachableTransport, memberOf } from '../access/reach.js';
+import { openFirstReachableTransport, connectToEtcd } from '../access/reach.js';
 import { resetRootPassword } from '../access/reset-root-password.js';
 import { etcdAuth } from '../client/auth.js';
 import { isWrongPassword, newLogin } from '../client/login.js';
@@ -41,10 +41,11 @@ export const etcdBackup: BackupSupport = {
   },
   passwords: passwordSecrets,
   save: async (connection, node) => {
-    const member = await memberOf(connection, node);
+    const member = await connectToEtcd(connection, node);
     return snapshotInMemory((sink) => member.receiveSnapshot(sink, { maxBytes }), inspectSnapshot);
   },
-  download: async (connection, node, folder) => downloadSnapshot(await memberOf(connection, node), folder),
+  download: async (connection, node, folder) =>
+    downloadSnapshot(await connectToEtcd(connection, node), folder),
   requiresLogin: async ({ operators }) => (await operators.list()).includes(rootPassword),
   secrets: async ({ operators }) =>
     operators.read(
@@ -112,7 +113,7 @@ async function repairLogins({ reach, secrets, operators, saved }: RestoreContext
     (await operators.list()).filter((one) => passwordSecrets.includes(one)),
   );
   const root = { name: 'root', password: stored.get(rootPassword) ?? '' };
-  const transport = await firstReachableTransport(reach);
+  const transport = await openFirstReachableTransport(reach);
   const auth = etcdAuth(transport, { login: newLogin(root) });
   await auth
     .rolesOf(root.name)

@@ -1,6 +1,6 @@
 import { tmpdir } from 'node:os';
 import { expect, test } from 'vitest';
-import { newEtcdSecrets } from '../secrets/new-etcd-secrets.js';
+import { generateEtcdSecrets } from '../secrets/new-etcd-secrets.js';
 import { etcdService } from './etcd-service.js';
 
 test('an observation warns of expiring certificates, even if no member responds', async () => {
@@ -9,13 +9,15 @@ test('an observation warns of expiring certificates, even if no member responds'
     notBefore: new Date('2026-01-01T00:00:00Z'),
     notAfter: new Date('2027-03-01T00:00:00Z'),
   };
-  const secrets = await newEtcdSecrets({ nodes: [], validity });
+  const secrets = await generateEtcdSecrets({ nodes: [], validity });
   const forward = (): Promise<never> => Promise.reject(new Error('no way there'));
   const reach = { nodes: ['etcd-1'], forward, secrets: () => Promise.resolve(secrets), now: () => now };
-  const look = (from: typeof reach) =>
+  const observe = (from: typeof reach) =>
     etcdService.driver(etcdService.rules(), from, tmpdir()).look(['etcd-1']);
-  expect((await look(reach)).cautions).toEqual([expect.stringContaining('expire on 2027-03-01') as unknown]);
+  expect((await observe(reach)).cautions).toEqual([
+    expect.stringContaining('expire on 2027-03-01') as unknown,
+  ]);
   // Unreadable secrets add no warning, because the members' reports already show the error.
   const locked = { ...reach, secrets: () => Promise.reject(new Error('AccessDenied')) };
-  expect(await look(locked)).not.toHaveProperty('cautions');
+  expect(await observe(locked)).not.toHaveProperty('cautions');
 });

@@ -1,5 +1,5 @@
 import type { ServiceDriver, ServiceRules } from '@moult/rolling-upgrade';
-import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedService } from '@moult/rolling-upgrade/internal';
 import type { EtcdClient } from '../client/client.js';
 import { etcdDriver } from '../driver/driver.js';
 import { etcdRules } from '../driver/rules.js';
@@ -21,7 +21,7 @@ import { credentialsOf, passwordSecrets, unfinishedPasswords } from '../secrets/
 import { renewClusterSecrets } from '../access/renew-cluster-secrets.js';
 import type { RenewableSecrets } from '../secrets/renew-etcd-secrets.js';
 import { snapshotFolder } from '../snapshot/store.js';
-import { type EtcdReach, memberOf } from '../access/reach.js';
+import { type EtcdReach, connectToEtcd } from '../access/reach.js';
 import { type DriverInput } from '@moult/service';
 
 /** The images use etcd's default heartbeat and election timeout (ms). */
@@ -100,7 +100,7 @@ export const etcdService = {
   loginOfPeople: (secrets: ReadonlyMap<string, string>): Pick<Credentials, 'name' | 'password'> | null =>
     credentialsOf('operator', secrets) ?? credentialsOf('root', secrets),
   /** A client of the node's current member, whose certificate must contain the node's name. */
-  member: (reach: EtcdReach, node: string): Promise<EtcdClient> => memberOf(reach, node),
+  member: (reach: EtcdReach, node: string): Promise<EtcdClient> => connectToEtcd(reach, node),
   /** Creates the etcd driver. `snapshots` is the folder for its snapshots, which `snapshotKey` encrypts. */
   driver: (
     rules: ServiceRules,
@@ -125,7 +125,7 @@ function createDriver(
   const driver = etcdDriver({
     rules,
     nodes: reach.nodes,
-    connect: (node) => memberOf(reach, node),
+    connect: (node) => connectToEtcd(reach, node),
     snapshots,
     now: reach.now,
     timing: reach,
@@ -140,7 +140,10 @@ function createDriver(
  * Warns of an unfinished password rotation. It checks only if authentication is enabled, in which case the login has already fetched the
  * passwords.
  */
-async function passwordCautions({ facts }: ServiceSeen, reach: EtcdReach): Promise<readonly string[]> {
+async function listPasswordCautions(
+  { facts }: ObservedService,
+  reach: EtcdReach,
+): Promise<readonly string[]> {
   if (facts?.['access control'] !== 'on') return [];
   const users = unfinishedPasswords((await reach.operatorOnly?.()) ?? new Map<string, string>());
   if (users.length === 0) return [];
@@ -150,8 +153,8 @@ async function passwordCautions({ facts }: ServiceSeen, reach: EtcdReach): Promi
 }
 
 /** Adds the cautions about certificates and passwords to an observation. */
-async function withCertificates(seen: ServiceSeen, reach: EtcdReach): Promise<ServiceSeen> {
+async function withCertificates(seen: ObservedService, reach: EtcdReach): Promise<ObservedService> {
   const secrets = await reach.secrets().catch(() => new Map<string, string>());
-  const cautions = [...certificateEnd(secrets, reach.now()), ...(await passwordCautions(seen, reach))];
+  const cautions = [...certificateEnd(secrets, reach.now()), ...(await listPasswordCautions(seen, reach))];
   return cautions.length === 0 ? seen : { ...seen, cautions: [...(seen.cautions ?? []), ...cautions] };
 }

@@ -1,6 +1,6 @@
 import { quoteForShell } from '@moult/member-probe/internal';
 import type { ClientSupport, Provisioning, Rotation, ServiceDefinition } from '@moult/service';
-import { memberOf } from '../access/reach.js';
+import { connectToEtcd } from '../access/reach.js';
 import { rootLoginVariable } from '../health/etcdctl.js';
 import { etcdSecretNames } from '../secrets/new-etcd-secrets.js';
 import { credentialsOf } from '../secrets/passwords.js';
@@ -114,7 +114,7 @@ export const etcd: ServiceDefinition = {
   client,
   workload: async () => (await import('../workload/index.js')).workload,
   keyValue: async (connection, node) => {
-    const member = await memberOf(connection, node);
+    const member = await connectToEtcd(connection, node);
     return {
       write: async (key, value, limits) => {
         await member.writeKey({ key, value }, limits);

@@ -11,7 +11,7 @@ import { applicationLogins } from '../access/application-logins.js';
 import { admit } from '../access/issue.js';
 import { demandLogin } from '../access/demand-login.js';
 import { ensureClusterSecrets } from '../access/ensure-cluster-secrets.js';
-import { authOf, type EtcdReach } from '../access/reach.js';
+import { openAuthClient, type EtcdReach } from '../access/reach.js';
 import { adviseShrinking } from '../health/etcdctl.js';
 import { Cluster } from '../test-support/cluster.js';
 import { MemorySecrets } from '../test-support/memory-secrets.js';
@@ -59,7 +59,7 @@ async function tryAll(): Promise<readonly boolean[]> {
 }
 
 async function changePasswords(): Promise<void> {
-  const auth = await authOf(openContext().reach);
+  const auth = await openAuthClient(openContext().reach);
   for (const name of ['operator', 'root']) await auth.changePassword({ name, password: 'another' });
   expect(await tryAll()).toEqual([false, false]);
 }
@@ -102,7 +102,7 @@ test('changed passwords are reset while authentication stays on', async () => {
   const context = openContext();
   await etcdLogins.reset({ ...context, users: ['root', 'operator'], responding: context.reach.nodes });
   expect(await tryAll()).toEqual([true, true]);
-  expect(await (await authOf(context.reach)).isOn()).toBe(true);
+  expect(await (await openAuthClient(context.reach)).isOn()).toBe(true);
 });
 
 test('a restore resets passwords that Moult has never known', async () => {
@@ -113,7 +113,7 @@ test('a restore resets passwords that Moult has never known', async () => {
 
 test("a restore lists and revokes an application's user, but none of Moult's own", async () => {
   const context = openContext();
-  await admit(await authOf(context.reach), { name: 'shop', prefix: 'shop/', ends: {} });
+  await admit(await openAuthClient(context.reach), { name: 'shop', prefix: 'shop/', ends: {} });
   const logins = await applicationLogins.list(context);
   expect(logins).toEqual([{ id: 'shop', application: 'shop' }]);
   await applicationLogins.revoke(context, logins);

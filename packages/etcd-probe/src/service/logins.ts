@@ -1,7 +1,7 @@
 import { tryLogin } from '@moult/member-probe/internal';
 import type { ClusterConnection, LoginSupport } from '@moult/service';
 import { ensureOperatorLogin } from '../access/operator-login.js';
-import { firstReachableTransport, loginOf, operatorTls, transportTo } from '../access/reach.js';
+import { openFirstReachableTransport, loginOf, readOperatorTls, openTransport } from '../access/reach.js';
 import { resetRootPassword } from '../access/reset-root-password.js';
 import { etcdAuth } from '../client/auth.js';
 import { type Credentials, isWrongPassword, newLogin } from '../client/login.js';
@@ -32,7 +32,7 @@ export const etcdLogins: LoginSupport = {
     if (users.includes('root')) await resetRootPassword(context, responding);
     const operator = credentialsOf('operator', await readPasswords(reach));
     if (operator === null || !users.includes('operator')) return;
-    const auth = etcdAuth(await firstReachableTransport(reach, responding), { login: loginOf(reach) });
+    const auth = etcdAuth(await openFirstReachableTransport(reach, responding), { login: loginOf(reach) });
     await ensureOperatorLogin(auth, operators);
     await auth.changePassword(operator);
   },
@@ -43,7 +43,7 @@ async function readPasswords(reach: ClusterConnection): Promise<ReadonlyMap<stri
 }
 
 async function logIn(reach: ClusterConnection, node: string, credentials: Credentials): Promise<boolean> {
-  const transport = await transportTo(reach, node, await operatorTls(reach));
+  const transport = await openTransport(reach, node, await readOperatorTls(reach));
   const login = newLogin(credentials, { loginMs });
   return tryLogin(
     login.with(transport, AbortSignal.timeout(loginMs), () => Promise.resolve()),

@@ -4,13 +4,13 @@ import { type AddressInfo, connect } from 'node:net';
 import { json } from 'node:stream/consumers';
 import type { ClusterConnection } from '@moult/service';
 import { expect, onTestFinished, test } from 'vitest';
-import { newEtcdSecrets } from '../secrets/new-etcd-secrets.js';
+import { generateEtcdSecrets } from '../secrets/new-etcd-secrets.js';
 import { clearAlarms } from './alarms.js';
 import { etcdQuota } from './quota.js';
 
 const mib = 2 ** 20;
 const nodes = ['a', 'b', 'c'];
-const secrets = await newEtcdSecrets({
+const secrets = await generateEtcdSecrets({
   nodes: nodes.map((name) => ({ name, serviceAddress: '127.0.0.1' })),
   validity: { notBefore: new Date(0), notAfter: new Date(Date.now() + 86_400_000) },
 });

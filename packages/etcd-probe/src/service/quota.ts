@@ -7,7 +7,7 @@ import {
   type LimitVerdict,
   poll,
 } from '@moult/service';
-import { memberOf } from '../access/reach.js';
+import { connectToEtcd } from '../access/reach.js';
 import type { MemberStatus } from '../client/status.js';
 import { adviseShrinking } from '../health/etcdctl.js';
 import { clearAlarms } from './alarms.js';
@@ -76,7 +76,7 @@ function judgeQuota(members: readonly Member[], wanted: number, isWhole: boolean
 }
 
 async function readMember(connection: ClusterConnection, node: string): Promise<Member> {
-  const client = await memberOf(connection, node);
+  const client = await connectToEtcd(connection, node);
   const limits = { deadlineMs: Math.max(queryMs, connection.memberMs ?? 0) };
   return { ...(await client.status(limits)), node, quota: (await client.quotaBytes?.(limits)) ?? Infinity };
 }

@@ -1,8 +1,8 @@
 import type { Rebuild, RebuildContext } from '@moult/service';
 import { z } from 'zod';
-import { firstReachableTransport, loginOf } from '../access/reach.js';
+import { openFirstReachableTransport, loginOf } from '../access/reach.js';
 import { askFor, type Caller } from '../client/ask.js';
-import { type ListedMember, memberList } from '../client/members.js';
+import { type ListedMember, listMembers } from '../client/members.js';
 
 /** The deadline of a membership change, which waits for the quorum and may need a login first (ms). */
 const deadlineMs = 8_000;
@@ -12,7 +12,7 @@ export const etcdRebuild: Rebuild = {
   // A rebuild needs all other members up, because etcd's strict-reconfig-check refuses to add a member while another is disconnected.
   needs: 'all',
   remove: async (context) => {
-    const caller = await callerOf(context);
+    const caller = await openCaller(context);
     const old = await findMember(caller, context);
     // Skip a member that has never started: it is the new member from an earlier attempt.
     if (old !== undefined && old.name !== null) await changeMember(caller, 'remove', { ID: old.id });
@@ -30,14 +30,14 @@ export async function addMember(
   context: RebuildContext,
   role: { readonly isLearner: boolean },
 ): Promise<void> {
-  const caller = await callerOf(context);
+  const caller = await openCaller(context);
   if ((await findMember(caller, context))?.name === null) return;
   await changeMember(caller, 'add', { peerURLs: [peerUrl(context)], ...role });
 }
 
 /** Finds the node's member by its address, because it has no name before its first start. */
 export async function findMember(caller: Caller, context: RebuildContext): Promise<ListedMember | undefined> {
-  return (await memberList(caller, {})).find(({ peerUrls }) => peerUrls.includes(peerUrl(context)));
+  return (await listMembers(caller, {})).find(({ peerUrls }) => peerUrls.includes(peerUrl(context)));
 }
 
 /** Sends one membership change. */
@@ -54,9 +54,9 @@ function peerUrl({ node }: RebuildContext): string {
 }
 
 /** A caller of the first reachable one of `nodes`, by default the other members. */
-export async function callerOf({ connection }: RebuildContext, nodes?: readonly string[]): Promise<Caller> {
+export async function openCaller({ connection }: RebuildContext, nodes?: readonly string[]): Promise<Caller> {
   return {
-    transport: await firstReachableTransport(connection, nodes),
+    transport: await openFirstReachableTransport(connection, nodes),
     login: loginOf(connection),
     deadlineMs,
   };

@@ -4,12 +4,12 @@ import { type AddressInfo, connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { validFrom } from '@moult/member-probe/internal/certificates';
 import { expect, test } from 'vitest';
-import { newEtcdSecrets } from '../secrets/new-etcd-secrets.js';
+import { generateEtcdSecrets } from '../secrets/new-etcd-secrets.js';
 import { etcdResize } from './resize.js';
 
 test('a member is added as a learner, in place of that of an earlier attempt', async () => {
   const nodes = [{ name: 'kv-1', serviceAddress: '10.0.0.1' }];
-  const secrets = await newEtcdSecrets({ nodes, validity: validFrom(Date.now()) });
+  const secrets = await generateEtcdSecrets({ nodes, validity: validFrom(Date.now()) });
   const [pair, peerURLs] = [secrets.get('server-kv-1'), ['https://10.0.0.4:2380']];
   const reply = {
     etcdserver: '3.5.30',

@@ -1,9 +1,9 @@
 import { createCertificateResize } from '@moult/member-probe/internal/certificates';
 import type { RebuildContext, Resize } from '@moult/service';
-import { memberOf } from '../access/reach.js';
+import { connectToEtcd } from '../access/reach.js';
 import type { Caller } from '../client/ask.js';
 import { transferLeader } from '../client/members.js';
-import { addMember, callerOf, changeMember, etcdRebuild, findMember } from './rebuild.js';
+import { addMember, openCaller, changeMember, etcdRebuild, findMember } from './rebuild.js';
 
 /** Adds each member as a learner, which etcd promotes only once it has caught up. */
 export const etcdResize: Resize = {
@@ -17,7 +17,7 @@ export const etcdResize: Resize = {
   },
   promote: async (context) => {
     const leader = await findLeader(context, context.connection.nodes);
-    const member = await findMember(leader ?? (await callerOf(context)), context);
+    const member = await findMember(leader ?? (await openCaller(context)), context);
     if (member === undefined) throw new Error(`${context.node.name} is not a member`);
     if (!member.learner) return;
     // A follower would forward the request, and older versions then drop its token.
@@ -35,9 +35,9 @@ export const etcdResize: Resize = {
 /** A caller of the leader, if that is one of these nodes. */
 function findLeader(context: RebuildContext, nodes: readonly string[]): Promise<Caller | null> {
   const claims = nodes.map(async (node) => {
-    const { leaderId, memberId } = await (await memberOf(context.connection, node)).status();
+    const { leaderId, memberId } = await (await connectToEtcd(context.connection, node)).status();
     if (leaderId !== memberId) throw new Error('not the leader');
-    return callerOf(context, [node]);
+    return openCaller(context, [node]);
   });
   return Promise.any(claims).catch(() => null);
 }
@@ -47,7 +47,7 @@ async function handOver(context: RebuildContext): Promise<never> {
   const { connection, node } = context;
   const leaving = await findLeader(context, [node.name]);
   if (leaving !== null) {
-    const others = connection.nodes.map(async (other) => (await memberOf(connection, other)).status());
+    const others = connection.nodes.map(async (other) => (await connectToEtcd(connection, other)).status());
     await transferLeader(leaving, (await Promise.any(others)).memberId, {});
   }
   throw new Error('no other member is the leader of etcd yet');

@@ -23,14 +23,14 @@ const maxDepth = 64;
  * Yields every bucket of a bbolt file and its keys, in order. Pages are read one at a time, so any file size works. Throws `BoltDamaged` at
  * the first defect.
  */
-export async function* boltEntries(file: StoredFile): AsyncGenerator<BoltEntry> {
+export async function* readBoltEntries(file: StoredFile): AsyncGenerator<BoltEntry> {
   const meta = await readMeta(file);
   const seen = new Set<number>();
   const tree = { file, meta, seen };
   for await (const { kind, key, value } of leavesOf(tree, meta.root, 0)) {
     if (kind !== 'bucket') throw new BoltDamaged('a key is outside any bucket');
     yield { kind: 'bucket', name: key };
-    for await (const entry of bucketOf(tree, value)) {
+    for await (const entry of readBucket(tree, value)) {
       yield { kind: 'key', bucket: key, key: entry.key, value: entry.value };
     }
   }
@@ -47,7 +47,7 @@ type Leaf = ReturnType<typeof readPage> & { kind: 'leaf' };
 type LeafEntries = Leaf['entries'][number];
 
 /** Yields a bucket's entries. A small bucket is stored inline, after its header of root page and sequence. */
-async function* bucketOf(tree: Tree, value: Buffer): AsyncGenerator<LeafEntries> {
+async function* readBucket(tree: Tree, value: Buffer): AsyncGenerator<LeafEntries> {
   if (value.byteLength < 16) throw new BoltDamaged('a bucket has no header');
   const root = number64(value, 0);
   if (root !== 0) {
@@ -61,7 +61,7 @@ async function* bucketOf(tree: Tree, value: Buffer): AsyncGenerator<LeafEntries>
 
 async function* leavesOf(tree: Tree, id: number, depth: number): AsyncGenerator<LeafEntries> {
   if (depth > maxDepth) throw new BoltDamaged('the tree is too deep');
-  const page = await pageAt(tree, id);
+  const page = await loadPage(tree, id);
   if (page.kind === 'leaf') {
     yield* page.entries;
     return;
@@ -69,7 +69,7 @@ async function* leavesOf(tree: Tree, id: number, depth: number): AsyncGenerator<
   for (const child of page.children) yield* leavesOf(tree, child, depth + 1);
 }
 
-async function pageAt({ file, meta, seen }: Tree, id: number): Promise<ReturnType<typeof readPage>> {
+async function loadPage({ file, meta, seen }: Tree, id: number): Promise<ReturnType<typeof readPage>> {
   const what = `page ${String(id)}`;
   if (id < 2 || id >= meta.end) throw new BoltDamaged(`${what} is outside of the file`);
   if (seen.has(id)) throw new BoltDamaged(`${what} is used twice`);

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { StoredFile } from '@moult/member-probe/internal';
-import { boltEntries } from './bolt.js';
+import { readBoltEntries } from './bolt.js';
 import { BoltDamaged } from './bolt-page.js';
 import { crc32c } from './crc32c.js';
 
@@ -38,17 +38,17 @@ export async function inspectSnapshot(file: StoredFile): Promise<SnapshotVerdict
   const stated = await file.read(bytes, sumBytes);
   if (!hash.digest().equals(stated)) return bad('its data does not match its checksum');
   try {
-    return { kind: 'good', bytes, ...(await contentOf(file)) };
+    return { kind: 'good', bytes, ...(await readContent(file)) };
   } catch (error) {
     if (error instanceof BoltDamaged) return bad(error.message);
     throw error;
   }
 }
 
-async function contentOf(file: StoredFile): Promise<Omit<SnapshotContent, 'bytes'>> {
+async function readContent(file: StoredFile): Promise<Omit<SnapshotContent, 'bytes'>> {
   let [hash, keys, revision] = [0, 0, 0];
   let buckets = 0;
-  for await (const entry of boltEntries(file)) {
+  for await (const entry of readBoltEntries(file)) {
     if (entry.kind === 'bucket') {
       buckets += 1;
       hash = crc32c(hash, entry.name);

@@ -1,5 +1,5 @@
-import { freeNetwork, removeMembers, startMembers, until } from '@moult/member-fixture';
-import { type NamedNode, newEtcdSecrets } from '../secrets/new-etcd-secrets.js';
+import { freeNetwork, removeMembers, startMembers, pollUntil } from '@moult/member-fixture';
+import { type NamedNode, generateEtcdSecrets } from '../secrets/new-etcd-secrets.js';
 import type { FixtureVersion } from './etcd-image.js';
 import { leftovers } from './leftovers.js';
 import { Member, type MemberSpec } from './member.js';
@@ -45,7 +45,7 @@ export class Cluster implements AsyncDisposable {
 
   /** Waits for a member that reports being the leader, and returns it. */
   async leader(): Promise<Member> {
-    return until('a leader', async () => {
+    return pollUntil('a leader', async () => {
       const asked = await Promise.all(
         this.members.map(async (one) => {
           const status = await one.client.status({ deadlineMs: 1_000 }).catch(() => null);
@@ -65,7 +65,7 @@ export class Cluster implements AsyncDisposable {
 
   /** Waits until every member follows the same leader and reads through the quorum. */
   async settled(): Promise<void> {
-    await until('all members to follow one leader', async () => {
+    await pollUntil('all members to follow one leader', async () => {
       const seen = await Promise.all(
         this.members.map(async ({ client }) => {
           const { leaderId, term } = await client.status({ deadlineMs: 1_000 });
@@ -110,5 +110,5 @@ async function specsOf(
 function newSecrets(nodes: readonly NamedNode[]): Promise<ReadonlyMap<string, string>> {
   const day = 86_400_000;
   const validity = { notBefore: new Date(Date.now() - day), notAfter: new Date(Date.now() + day) };
-  return newEtcdSecrets({ nodes, validity });
+  return generateEtcdSecrets({ nodes, validity });
 }

@@ -1,4 +1,4 @@
-import { fixtureImage, type PinnedPackage } from '@moult/member-fixture';
+import { ensureFixtureImage, type PinnedPackage } from '@moult/member-fixture';
 
 /** Versions the fixture can run. */
 export type FixtureVersion = '3.4.23' | '3.5.16';
@@ -47,5 +47,5 @@ const pinned: Readonly<Record<FixtureVersion, readonly PinnedPackage[]>> = {
 
 /** The tag of an image with nothing but etcd, its command-line client and the C library in it. */
 export function etcdImage(version: FixtureVersion): Promise<string> {
-  return fixtureImage({ name: 'etcd-fixture', packages: pinned[version], program: '/usr/bin/etcd' });
+  return ensureFixtureImage({ name: 'etcd-fixture', packages: pinned[version], program: '/usr/bin/etcd' });
 }

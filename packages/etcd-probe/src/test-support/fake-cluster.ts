@@ -26,7 +26,7 @@ export interface FakeCluster {
   readonly asked: () => number;
 }
 
-const looks = /status|member\/list|range|health|livez|HashKV/;
+const readPaths = /status|member\/list|range|health|livez|HashKV/;
 const none: SnapshotStore = {
   keep: () => Promise.reject(new Error('not here')),
   open: () => Promise.resolve(null),
@@ -61,7 +61,11 @@ export function fakeCluster(options: FakeOptions = {}): FakeCluster {
   });
   const paths = (): readonly string[] =>
     [...members.values()].flatMap(({ requests }) => requests.map(({ path }) => path));
-  return { driver, changes: () => paths().filter((path) => !looks.test(path)), asked: () => paths().length };
+  return {
+    driver,
+    changes: () => paths().filter((path) => !readPaths.test(path)),
+    asked: () => paths().length,
+  };
 }
 
 function say(

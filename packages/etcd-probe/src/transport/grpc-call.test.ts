@@ -1,7 +1,7 @@
 import { createServer, type ServerHttp2Stream } from 'node:http2';
 import { duplexPair } from 'node:stream';
 import { expect, it } from 'vitest';
-import { grpcCall } from './grpc-call.js';
+import { callGrpc } from './grpc-call.js';
 import type { GrpcAnswer } from './transport.js';
 
 /** Makes one gRPC call to an HTTP/2 server over an in-memory stream. */
@@ -17,7 +17,7 @@ async function calling(answer: (stream: ServerHttp2Stream, asked: Buffer) => voi
   server.emit('connection', theirs);
   const { signal } = new AbortController();
   const path = '/etcdserverpb.Maintenance/HashKV';
-  return grpcCall(
+  return callGrpc(
     ours,
     { scheme: 'http', host: 'member', port: 2379 },
     { path, headers: {}, message: Uint8Array.from([8, 1]), signal },

@@ -10,7 +10,7 @@ export const frameHeadBytes = 5;
  * Makes a unary gRPC call over an open stream. `@grpc/grpc-js` is not used, because it opens its own connections and cannot use an SSH
  * channel. Framing: https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md
  */
-export function grpcCall(stream: Duplex, address: Address, asked: GrpcRequest): Promise<GrpcAnswer> {
+export function callGrpc(stream: Duplex, address: Address, asked: GrpcRequest): Promise<GrpcAnswer> {
   const session = connect(printAddress(address), { createConnection: () => stream });
   const answered = new Promise<GrpcAnswer>((resolve, reject) => {
     session.once('error', reject);

@@ -5,7 +5,7 @@ import {
   open,
   connectionOptions,
 } from '@moult/member-probe/internal';
-import { grpcCall } from './grpc-call.js';
+import { callGrpc } from './grpc-call.js';
 import type { Transport } from './transport.js';
 
 /** A transport to one member over HTTP/1.1, plus gRPC for the calls that need it. Each gRPC call opens its own connection. */
@@ -13,6 +13,6 @@ export function httpTransport(address: Address, options: HttpTransportOptions = 
   const connection = connectionOptions(address, options);
   return {
     ...httpAlone(address, options),
-    grpc: async (asked) => grpcCall(await open(connection, asked.signal, 'h2'), address, asked),
+    grpc: async (asked) => callGrpc(await open(connection, asked.signal, 'h2'), address, asked),
   };
 }

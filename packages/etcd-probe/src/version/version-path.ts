@@ -1,6 +1,6 @@
 import { readVersion } from '@moult/member-probe';
 import { compareVersions, rowAbout, type Version, type VersionStep } from '@moult/member-probe/internal';
-import type { Ruling, WayBack } from '@moult/rolling-upgrade/internal';
+import type { Ruling, DowngradeQuery } from '@moult/rolling-upgrade/internal';
 import { damagingRows, stops, versionRows } from './rows.js';
 
 /** Whether a member may be upgraded from one version to the other in one step. A refusal may name the version to go to first. */
@@ -47,7 +47,7 @@ export function isMinorStep(from: string, to: string): boolean {
  * the data remains compatible. Once all are upgraded, it is raised permanently: https://etcd.io/docs/v3.5/upgrades/upgrade_3_5/
  * ("Rollback"). Since 3.6, an operator can lower it again: https://etcd.io/docs/v3.6/downgrades/downgrade_3_6/
  */
-export function wayBack({ from, to, spread, facts }: WayBack): Ruling {
+export function wayBack({ from, to, spread, facts }: DowngradeQuery): Ruling {
   const [now, then] = [readVersion(from), readVersion(to)];
   if (now === null || then === null) return refused(`"${now === null ? from : to}" is not a version`);
   if (now.major === then.major && now.minor === then.minor) return allowed;
@@ -61,7 +61,7 @@ export function wayBack({ from, to, spread, facts }: WayBack): Ruling {
 }
 
 function oneMinorBack(
-  { from, to, spread, facts }: Pick<WayBack, 'from' | 'to' | 'spread'> & Pick<VersionStep, 'facts'>,
+  { from, to, spread, facts }: Pick<DowngradeQuery, 'from' | 'to' | 'spread'> & Pick<VersionStep, 'facts'>,
   { minor }: Version,
 ): Ruling {
   // A version that is refused as an upgrade target is still allowed for a rollback, because the cluster already ran it.

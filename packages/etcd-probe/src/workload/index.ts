@@ -1,8 +1,8 @@
-import { http2Transport, overTls } from '@moult/member-probe/internal/workload';
+import { http2Transport, startTls } from '@moult/member-probe/internal/workload';
 import type { ClusterConnection, Workload, WorkloadConnection } from '@moult/service';
-import { clientPort, memberOf } from '../access/reach.js';
+import { clientPort, connectToEtcd } from '../access/reach.js';
 import { etcdClient } from '../client/client.js';
-import { loginWhenAsked } from '../client/login-when-asked.js';
+import { createLazyLogin } from '../client/lazy-login.js';
 import { etcdSecretNames } from '../secrets/new-etcd-secrets.js';
 import { credentialsOf } from '../secrets/passwords.js';
 import { etcdKeys } from './grpc-keys.js';
@@ -13,7 +13,7 @@ import { type ConnectEtcd, type EtcdKeys, etcdQuorumProbe, etcdTarget } from './
  * others.
  */
 function asOperator(connection: ClusterConnection): ConnectEtcd {
-  const login = loginWhenAsked(async () => {
+  const login = createLazyLogin(async () => {
     const secrets = await connection.operatorOnly?.();
     return secrets === undefined ? null : credentialsOf('root', secrets);
   });
@@ -23,7 +23,7 @@ function asOperator(connection: ClusterConnection): ConnectEtcd {
     const ca = secrets.get(etcdSecretNames.clientAuthority) ?? '';
     const tls = { ca, cert: own, key: own, servername: node, ALPNProtocols: ['h2'] };
     const dial = await connection.forward(node, clientPort);
-    const transport = http2Transport(node, await overTls(await dial(), tls));
+    const transport = http2Transport(node, await startTls(await dial(), tls));
     const grpc = (): Promise<never> => Promise.reject(new Error('this client uses only the JSON gateway'));
     return etcdClient({ ...transport, grpc }, { login });
   };
@@ -37,7 +37,7 @@ function asApplication({
   const { 'ca.pem': ca = '', 'cert.pem': cert = '', 'key.pem': key = '' } = credentials;
   return async (node) => {
     const tls = { ca, cert, key, servername: node, ALPNProtocols: ['h2'] };
-    return etcdKeys(http2Transport(node, await overTls(await dial(node, clientPort), tls)));
+    return etcdKeys(http2Transport(node, await startTls(await dial(node, clientPort), tls)));
   };
 }
 
@@ -52,7 +52,7 @@ export const workload: Workload = {
     ),
   quorumProbe: (node, connection) => etcdQuorumProbe(node, asOperator(connection)),
   identify: async (node, connection, limits) => {
-    const { memberId, version } = await (await memberOf(connection, node)).status(limits);
+    const { memberId, version } = await (await connectToEtcd(connection, node)).status(limits);
     return { nodeId: memberId, version };
   },
 };

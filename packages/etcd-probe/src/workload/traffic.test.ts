@@ -99,11 +99,11 @@ describe('an etcd member’s quorum sample', () => {
     if (path.endsWith('status')) return { body: { ...status, raftAppliedIndex: '91', dbSize: '1' } };
     return { body: { header, members: list } };
   };
-  const look = (node: string): Promise<unknown> =>
+  const observe = (node: string): Promise<unknown> =>
     etcdQuorumProbe(node, () => Promise.resolve(member(said))).look(never);
 
   test('has its term, index, role, leader and version, and the cluster version', async () => {
-    expect(await look('etcd-1')).toEqual({
+    expect(await observe('etcd-1')).toEqual({
       kind: 'ok',
       result: {
         term: 3,
@@ -121,7 +121,7 @@ describe('an etcd member’s quorum sample', () => {
     const heard: unknown[] = [];
     const quorumProbe = etcdQuorumProbe('etcd-1', () => Promise.resolve(member(said, heard)));
     const whole: boolean[] = [];
-    for (let look = 0; look < 7; look += 1) {
+    for (let observation = 0; observation < 7; observation += 1) {
       const answer = await quorumProbe.look(never);
       if (answer.kind !== 'ok') throw new Error(answer.because);
       expect(answer.result).toMatchObject({ leader: 'etcd-2', role: 'voter', version: '3.5.16' });
@@ -132,6 +132,6 @@ describe('an etcd member’s quorum sample', () => {
   });
 
   test('is rejected if another member responds in its place', async () => {
-    expect(await look('etcd-2')).toMatchObject({ kind: 'failed' });
+    expect(await observe('etcd-2')).toMatchObject({ kind: 'failed' });
   });
 });

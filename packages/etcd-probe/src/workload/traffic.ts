@@ -45,13 +45,13 @@ const fullSampleEvery = 5;
 export function etcdQuorumProbe(node: string, connect: ConnectEtcd): QuorumProbe {
   const asked = new MemberRequests(new MemberClients(node, connect), rules);
   let known: readonly ListedMember[] = [];
-  let looks = 0;
+  let observationCount = 0;
   return {
     node,
     look: (signal) =>
       asked.read(signal, async (client, options): Promise<QuorumAnswer> => {
-        const isFull = looks % fullSampleEvery === 0 || known.length === 0;
-        looks += 1;
+        const isFull = observationCount % fullSampleEvery === 0 || known.length === 0;
+        observationCount += 1;
         const [status, listed, versions] = await Promise.all([
           client.status(options),
           isFull ? client.members(options) : null,

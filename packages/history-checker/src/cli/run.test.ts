@@ -9,7 +9,7 @@ const stale = history(wrote('a', [0, 1]), wrote('b', [2, 4]), read('a', [6, 8], 
 
 async function command(words: string[], files: Record<string, string | History>, clock = [0]) {
   const seen = { out: '', err: '', code: -1 };
-  let looks = 0;
+  let observationCount = 0;
   await run(words, {
     readFile: (path) => {
       const file = files[path];
@@ -18,7 +18,7 @@ async function command(words: string[], files: Record<string, string | History>,
     },
     stdout: (text) => (seen.out += text),
     stderr: (text) => (seen.err += text),
-    now: () => clock[Math.min((looks += 1), clock.length) - 1] ?? 0,
+    now: () => clock[Math.min((observationCount += 1), clock.length) - 1] ?? 0,
     exit: (code) => (seen.code = code),
   });
   return seen;

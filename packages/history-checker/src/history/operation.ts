@@ -2,7 +2,7 @@
 export type Value = string | null;
 
 /** The fields common to all requests. Times are milliseconds of one monotonic clock and may be fractional. */
-interface Asked {
+interface RequestFields {
   readonly client: string;
   readonly key: string;
   /** The scheduled send time; earlier than `start` if the client was delayed. */
@@ -31,20 +31,24 @@ interface Unknown {
 }
 
 /** A consistent read; `returned` is the value read. */
-export type Read = Asked & { readonly kind: 'read' } & (
+export type Read = RequestFields & { readonly kind: 'read' } & (
     | (Answered & { readonly returned: Value })
     | Failed
     | Unknown
   );
 
 /** An unconditional write; `value: null` deletes the key. */
-export type Write = Asked & { readonly kind: 'write'; readonly value: Value } & (Answered | Failed | Unknown);
+export type Write = RequestFields & { readonly kind: 'write'; readonly value: Value } & (
+    | Answered
+    | Failed
+    | Unknown
+  );
 
 /**
  * Writes `value` only if the key has the value `expected`; `returned` reports whether it did. A `false` result is also an observation: the
  * key had another value at some instant between start and end.
  */
-export type CompareAndSet = Asked & {
+export type CompareAndSet = RequestFields & {
   readonly kind: 'compare-and-set';
   readonly expected: Value;
   readonly value: Value;

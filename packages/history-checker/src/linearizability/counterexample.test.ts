@@ -63,7 +63,7 @@ describe('unanswered operations', () => {
   test('may take effect after everything else, or never', () => {
     const asked = { client: 'c1', key: 'k', start: 0 };
     const open: Operation = { ...asked, kind: 'write', value: 'a', outcome: 'unknown' };
-    const look = (returned: string | null, start: number): Operation => ({
+    const observe = (returned: string | null, start: number): Operation => ({
       ...asked,
       start,
       end: start + 1,
@@ -73,9 +73,9 @@ describe('unanswered operations', () => {
     });
     const verdict = (...operations: Operation[]) =>
       checkLinearizability({ initial: new Map(), operations }).kind;
-    expect(verdict(open, look(null, 5), look('a', 100))).toBe('linearizable');
-    expect(verdict(open, look(null, 5), look(null, 100))).toBe('linearizable');
-    expect(verdict(open, look('a', 5), look(null, 100))).toBe('violation');
+    expect(verdict(open, observe(null, 5), observe('a', 100))).toBe('linearizable');
+    expect(verdict(open, observe(null, 5), observe(null, 100))).toBe('linearizable');
+    expect(verdict(open, observe('a', 5), observe(null, 100))).toBe('violation');
   });
 
   test('do not slow down a history with unique values, even in the hundreds', () => {

@@ -32,8 +32,8 @@ describe('a history that is too hard', () => {
   });
 
   test('is undecided when the deadline has passed', () => {
-    let looks = 0;
-    const expired = () => (looks += 1) > 2;
+    let observationCount = 0;
+    const expired = () => (observationCount += 1) > 2;
     const verdict = checkLinearizability(hopeless(30), { ...defaultLimits, expired });
     expect(verdict).toMatchObject({ kind: 'undecided', undecided: [{ exhausted: 'deadline' }] });
   });

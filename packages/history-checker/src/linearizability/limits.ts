@@ -38,8 +38,8 @@ export class Budget {
     this.#steps += 1;
     if (this.#steps > this.#limits.steps) return 'steps';
     if (this.#configurations > this.#limits.configurations) return 'configurations';
-    const look = this.#steps % stepsBetweenDeadlineChecks === 1;
-    return look && this.#limits.expired?.() === true ? 'deadline' : undefined;
+    const observation = this.#steps % stepsBetweenDeadlineChecks === 1;
+    return observation && this.#limits.expired?.() === true ? 'deadline' : undefined;
   }
 
   /** Counts one cached search state. The next step reports an exceeded limit. */

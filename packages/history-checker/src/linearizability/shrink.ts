@@ -63,11 +63,12 @@ function without(calls: readonly Call[], removed: ReadonlySet<Call>): Call[] {
 function withoutExplainedRefusals(calls: readonly Call[], writers: readonly Call[]): Call[] {
   const kept = calls.filter((call) => writtenBy(call) !== undefined);
   return calls.filter(
-    (look) =>
-      look.effect.kind !== 'differ' ||
+    (observation) =>
+      observation.effect.kind !== 'differ' ||
       writers.every(
         (writer) =>
-          precedes(look, writer) || kept.some((later) => precedes(writer, later) && precedes(later, look)),
+          precedes(observation, writer) ||
+          kept.some((later) => precedes(writer, later) && precedes(later, observation)),
       ),
   );
 }

@@ -19,18 +19,19 @@ export function findStaleRead(contradiction: Contradiction): Explanation | undef
  */
 export function backwards(contradiction: Contradiction): Explanation | undefined {
   const { calls, initial } = contradiction;
-  const looks = calls.filter((call) => !isOpen(call) && neededBy(call) !== undefined);
-  const writtenLater = (look: Call) => {
-    const value = neededBy(look);
+  const observations = calls.filter((call) => !isOpen(call) && neededBy(call) !== undefined);
+  const writtenLater = (observation: Call) => {
+    const value = neededBy(observation);
     if (value === undefined || value === initial) return undefined;
     return { value, since: calls.filter((call) => writtenBy(call) === value) };
   };
-  const replacedByThen = (look: Call) => {
-    const value = neededBy(look);
-    return value === undefined ? undefined : { value, since: [look] };
+  const replacedByThen = (observation: Call) => {
+    const value = neededBy(observation);
+    return value === undefined ? undefined : { value, since: [observation] };
   };
   const stale =
-    firstStale(contradiction, looks, writtenLater) ?? firstStale(contradiction, looks, replacedByThen);
+    firstStale(contradiction, observations, writtenLater) ??
+    firstStale(contradiction, observations, replacedByThen);
   return stale === undefined ? undefined : { ...stale, kind: 'went-backwards' };
 }
 
@@ -67,10 +68,10 @@ function allPrecede(earlier: readonly Call[], later: readonly Call[]): boolean {
 
 /** Finds two reads that returned different values although both values were written before either read began. */
 export function splitView({ calls, initial }: Contradiction): Explanation | undefined {
-  const looks = calls.filter((call) => !isOpen(call) && neededBy(call) !== undefined);
-  const writers = (look: Call) => calls.filter((call) => writtenBy(call) === neededBy(look));
-  for (const one of looks) {
-    for (const other of looks) {
+  const observations = calls.filter((call) => !isOpen(call) && neededBy(call) !== undefined);
+  const writers = (observation: Call) => calls.filter((call) => writtenBy(call) === neededBy(observation));
+  for (const one of observations) {
+    for (const other of observations) {
       if (neededBy(one) === neededBy(other) || neededBy(other) === initial) continue;
       const written = [...writers(one), ...writers(other)];
       if (!allPrecede(written, [one, other])) continue;

@@ -60,24 +60,31 @@ const plants: Readonly<Record<PlantName, Plant>> = {
     }),
   'value-before-written': (site) =>
     corruptRead(site, (read, writes) => writes.find(({ start }) => start > read.end)?.value),
-  'lost-write': (site) => append(site, [write('x', 1), write('y', 3), look('x', 5)]),
+  'lost-write': (site) => append(site, [write('x', 1), write('y', 3), buildRead('x', 5)]),
   'swapped-twice': (site) => append(site, [write('x', 1), swap('x', 'y', 3), swap('x', 'z', 3.5)]),
   // Not injected if an operation on the key has an unknown outcome: it could take effect in between and make the failed comparison correct.
   'refused-though-equal': (site) =>
     site.history.operations.some(({ outcome, key }) => outcome === 'unknown' && key === site.key)
       ? undefined
       : append(site, [write('x', 1), swap('x', 'y', 3, false)]),
-  'went-backwards': (site) => append(site, [write('x', 1), open(write('y', 3)), look('y', 5), look('x', 7)]),
+  'went-backwards': (site) =>
+    append(site, [write('x', 1), open(write('y', 3)), buildRead('y', 5), buildRead('x', 7)]),
   'unknown-write-applied-twice': (site) =>
-    append(site, [open(write('x', 1)), look('x', 3), write('y', 5), look('y', 7), look('x', 9)]),
+    append(site, [
+      open(write('x', 1)),
+      buildRead('x', 3),
+      write('y', 5),
+      buildRead('y', 7),
+      buildRead('x', 9),
+    ]),
   'split-brain': (site) =>
     append(site, [
       write('x', 1),
       write('y', 1.5),
-      look('x', 4),
-      look('y', 4.2),
-      look('x', 6),
-      look('y', 6.2),
+      buildRead('x', 4),
+      buildRead('y', 4.2),
+      buildRead('x', 6),
+      buildRead('y', 6.2),
     ]),
 };
 
@@ -132,7 +139,7 @@ function write(value: string, start: number): Appended {
   return { ...nobody, kind: 'write', value, start, end: start + 1, outcome: 'ok' };
 }
 
-function look(returned: string, start: number): Appended {
+function buildRead(returned: string, start: number): Appended {
   return { ...nobody, kind: 'read', returned, start, end: start + 1, outcome: 'ok' };
 }
 

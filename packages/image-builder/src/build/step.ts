@@ -3,7 +3,7 @@ import type { BuildLog } from './log.js';
 import type { Watch } from './events.js';
 
 /** Runs one build step, emitting and logging its start and result. Progress messages passed to `tell` become output of the step. */
-export async function step<T>(
+export async function runStep<T>(
   context: { readonly watch: Watch; readonly log?: BuildLog; readonly signal?: AbortSignal | undefined },
   name: string,
   act: (tell: (news: string) => void) => Promise<T>,

@@ -1,7 +1,7 @@
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import type { Watch } from './events.js';
 import type { BuildLog } from './log.js';
-import { step } from './step.js';
+import { runStep } from './step.js';
 
 /** A resource created by a build, and the name of the step that removes it. */
 interface Undoable {
@@ -49,7 +49,7 @@ export class UndoStack implements AsyncDisposable {
     for (let entry = this.#entries.pop(); entry !== undefined; entry = this.#entries.pop()) {
       const { made, undo } = entry;
       try {
-        await step(context, made.step, undo);
+        await runStep(context, made.step, undo);
         this.#watch({ kind: 'undone', what: made.what });
       } catch (error) {
         const message = errorMessage(error);

@@ -6,8 +6,8 @@ import {
 } from '@aws-sdk/client-ec2';
 
 /** Returns the ids of images used by any instance, including stopped ones, or by any launch template version. */
-export async function imagesInUse(ec2: EC2Client): Promise<ReadonlySet<string>> {
-  const [run, named] = await Promise.all([runByInstances(ec2), namedByTemplates(ec2)]);
+export async function listImagesInUse(ec2: EC2Client): Promise<ReadonlySet<string>> {
+  const [run, named] = await Promise.all([runByInstances(ec2), listTemplateImages(ec2)]);
   return new Set([...run, ...named]);
 }
 
@@ -21,7 +21,7 @@ async function runByInstances(client: EC2Client): Promise<string[]> {
   return used;
 }
 
-async function namedByTemplates(client: EC2Client): Promise<string[]> {
+async function listTemplateImages(client: EC2Client): Promise<string[]> {
   const used: string[] = [];
   for await (const { LaunchTemplates = [] } of paginateDescribeLaunchTemplates({ client }, {})) {
     for (const { LaunchTemplateId } of LaunchTemplates) {

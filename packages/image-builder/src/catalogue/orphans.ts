@@ -20,7 +20,7 @@ export interface OrphanSnapshot {
  * Finds snapshots that were left behind by an interrupted image removal: they have an image's tags, but belong to no registered image.
  * Snapshots with build tags are skipped, because the next build removes those. The tags suffice, so no state is stored.
  */
-export async function orphanSnapshots(client: EC2Client): Promise<OrphanSnapshot[]> {
+export async function findOrphanSnapshots(client: EC2Client): Promise<OrphanSnapshot[]> {
   const [images, snapshots]: [Image[], Snapshot[]] = [[], []];
   // List snapshots first, so that the snapshot of an image created between the two calls is not mistaken for an orphan.
   const ofImages = [{ Name: 'tag-key', Values: [tagKeys.image] }];

@@ -1,7 +1,7 @@
 import type { EC2Client } from '@aws-sdk/client-ec2';
-import { imagesInUse } from './images-in-use.js';
+import { listImagesInUse } from './images-in-use.js';
 import { countsFrom, listImages, type CatalogueImage } from './images.js';
-import { orphanSnapshots, removeOrphan, type OrphanSnapshot } from './orphans.js';
+import { findOrphanSnapshots, removeOrphan, type OrphanSnapshot } from './orphans.js';
 import { removeImage } from './remove-image.js';
 
 /** The decision to keep or remove one image. */
@@ -61,9 +61,9 @@ export async function prune(
   options: { readonly keep: number; readonly dryRun: boolean },
 ): Promise<Pruned> {
   // List orphans first. EC2 is eventually consistent, so snapshots deleted by this run could otherwise appear as orphans.
-  const orphans = await orphanSnapshots(ec2);
+  const orphans = await findOrphanSnapshots(ec2);
   const all = await listImages(ec2);
-  const images = decidePrune(all, { inUse: await imagesInUse(ec2), keep: options.keep, now: Date.now() });
+  const images = decidePrune(all, { inUse: await listImagesInUse(ec2), keep: options.keep, now: Date.now() });
   if (options.dryRun) return { images, orphanSnapshots: orphans };
   for (const { image, verdict } of images) if (verdict === 'remove') await removeImage(ec2, image.imageId);
   const removed: OrphanSnapshot[] = [];

@@ -3,13 +3,13 @@ import { ec2Error, fakeEc2 } from '../testing/fake-ec2.js';
 import { removeImage } from './remove-image.js';
 
 test('an image that is not yet visible is removed with its snapshots once it appears', async () => {
-  let looks = 0;
+  let observationCount = 0;
   const { ec2, calls } = fakeEc2(({ action }) => {
     if (action !== 'DescribeImages') return {};
-    looks += 1;
-    if (looks === 1) throw ec2Error('InvalidAMIID.NotFound');
+    observationCount += 1;
+    if (observationCount === 1) throw ec2Error('InvalidAMIID.NotFound');
     // Simulate eventual consistency: the second DescribeImages call shows the image without its snapshot.
-    const Ebs = looks === 2 ? {} : { SnapshotId: 'snap-1' };
+    const Ebs = observationCount === 2 ? {} : { SnapshotId: 'snap-1' };
     return { Images: [{ ImageId: 'ami-1', BlockDeviceMappings: [{ Ebs }] }] };
   });
   await removeImage(ec2, 'ami-1');

@@ -7,7 +7,7 @@ import {
 import { DeadlinePassed, poll } from '@moult/aws/internal';
 
 /** Returns the ids of an image's snapshots, or none if EC2 does not list the image. */
-export async function imageSnapshotIds(ec2: EC2Client, imageId: string): Promise<string[]> {
+export async function listImageSnapshotIds(ec2: EC2Client, imageId: string): Promise<string[]> {
   const { Images = [] } = await ec2.send(new DescribeImagesCommand({ ImageIds: [imageId] }));
   return Images.flatMap(({ BlockDeviceMappings = [] }) => BlockDeviceMappings).flatMap(
     ({ Ebs }) => Ebs?.SnapshotId ?? [],
@@ -47,7 +47,7 @@ async function waitForSnapshotIds(ec2: EC2Client, imageId: string, deadlineMs: n
   try {
     return await poll(
       async () => {
-        const behind = await imageSnapshotIds(ec2, imageId);
+        const behind = await listImageSnapshotIds(ec2, imageId);
         return behind.length > 0
           ? { kind: 'done', value: behind }
           : { kind: 'not-yet', because: 'EC2 does not list its snapshots yet' };

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { tags } from '../build/tags.js';
 import { fakeEc2 } from '../testing/fake-ec2.js';
 import { changeStatus } from './images.js';
-import { firstEncryptedWith } from './sharing.js';
+import { findFirstEncryptedWith } from './sharing.js';
 
 const BlockDeviceMappings = [{ Ebs: { SnapshotId: 'snap-1' } }];
 
@@ -28,5 +28,5 @@ test('an image encrypted with another key is skipped', async () => {
       : { Snapshots: [{ KmsKeyId: keys.shift() }] },
   );
   const images = [{ imageId: 'ami-1' }, { imageId: 'ami-2' }];
-  expect(await firstEncryptedWith(ec2, images, 'wanted')).toEqual({ imageId: 'ami-2' });
+  expect(await findFirstEncryptedWith(ec2, images, 'wanted')).toEqual({ imageId: 'ami-2' });
 });

@@ -26,7 +26,7 @@ export function snapshotIds(image: Image | undefined): readonly string[] {
 }
 
 /** Finds the first image whose snapshots are all encrypted with the given KMS key ARN. */
-export async function firstEncryptedWith<One extends { readonly imageId: string }>(
+export async function findFirstEncryptedWith<One extends { readonly imageId: string }>(
   ec2: EC2Client,
   images: readonly One[],
   kmsKey: string,

@@ -9,7 +9,7 @@ import type { Terminal } from './terminal.js';
 import { watchFor } from './watch-for.js';
 
 /** Loads a folder's definition and applies `--set` and `--service-version`. */
-export async function definitionFor(
+export async function loadFolderDefinition(
   folder: string,
   { set, serviceVersion }: Pick<BuildFlags, 'set' | 'serviceVersion'>,
   modules?: ProvidedModules,
@@ -30,7 +30,7 @@ export async function buildFolder(
   },
 ): Promise<BuildResult> {
   const { ec2, environment, signal } = context;
-  const loaded = await definitionFor(folder, flags, context.modules);
+  const loaded = await loadFolderDefinition(folder, flags, context.modules);
   return build(loaded, {
     ec2,
     mode: flags.test === true ? 'test' : flags.force === true ? 'force' : 'publish',

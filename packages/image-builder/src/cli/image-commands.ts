@@ -13,7 +13,7 @@ import { prune } from '../catalogue/prune.js';
 import type { ProvidedModules } from '../definition/load.js';
 import { terminalLine } from '../machine/terminal-line.js';
 import { buildDockerImage } from '../docker/build-docker-image.js';
-import { buildFolder, definitionFor } from './build-folder.js';
+import { buildFolder, loadFolderDefinition } from './build-folder.js';
 import { prepareDirectories, type BuildFlags } from './options.js';
 import { watchFor } from './watch-for.js';
 import type { Terminal } from './terminal.js';
@@ -36,7 +36,7 @@ export interface ImageCommandContext extends Terminal {
 export function imageCommands(program: Command, context: ImageCommandContext): Command {
   const ec2 = context.ec2 ?? (() => clientFor(context));
   buildCommands(program, context, ec2);
-  catalogueCommands(program, context, ec2);
+  addCatalogueCommands(program, context, ec2);
   return program;
 }
 
@@ -76,7 +76,7 @@ function buildCommands(program: Command, context: ImageCommandContext, ec2: () =
     .option(...unusedYes)
     .option('--json', 'print the progress as lines of JSON')
     .action(async (folder: string, flags: BuildFlags) => {
-      answer(await orInterrupted(signal, () => buildFolder(folder, flags, { ...context, ec2: ec2() })));
+      answer(await reportInterrupt(signal, () => buildFolder(folder, flags, { ...context, ec2: ec2() })));
     });
   program
     .command('docker <folder> <base> <tag>')
@@ -94,7 +94,7 @@ function buildCommands(program: Command, context: ImageCommandContext, ec2: () =
     .option(...unusedYes)
     .action(async (folder: string, base: string, tag: string, flags: BuildFlags) => {
       const watch = watchFor(context, flags);
-      const loaded = await definitionFor(folder, flags, context.modules);
+      const loaded = await loadFolderDefinition(folder, flags, context.modules);
       const settings = {
         watch,
         signal,
@@ -102,12 +102,12 @@ function buildCommands(program: Command, context: ImageCommandContext, ec2: () =
         sourceKind: flags.source,
         ...prepareDirectories(environment),
       };
-      answer(await orInterrupted(signal, () => buildDockerImage(loaded, { base, tag }, settings)));
+      answer(await reportInterrupt(signal, () => buildDockerImage(loaded, { base, tag }, settings)));
     });
 }
 
 /** Replaces any error that follows an interrupt with one "interrupted" error. Cleanup has finished by then. */
-async function orInterrupted<T>(signal: AbortSignal, work: () => Promise<T>): Promise<T> {
+async function reportInterrupt<T>(signal: AbortSignal, work: () => Promise<T>): Promise<T> {
   try {
     return await work();
   } catch (cause) {
@@ -122,7 +122,7 @@ async function orInterrupted<T>(signal: AbortSignal, work: () => Promise<T>): Pr
   }
 }
 
-function catalogueCommands(program: Command, { answer }: ImageCommandContext, ec2: () => EC2Client): void {
+function addCatalogueCommands(program: Command, { answer }: ImageCommandContext, ec2: () => EC2Client): void {
   program
     .command('list [name]')
     .description('list the images, newest first')

@@ -1,4 +1,4 @@
-import { oncePerWish, onStopSignals } from '@moult/aws/internal';
+import { deduplicateStopSignals, onStopSignals } from '@moult/aws/internal';
 
 /**
  * Handles stop signals until disposed. The first Ctrl-C (or SIGTERM or SIGHUP) aborts the build, which then cleans up. A second one exits
@@ -17,7 +17,7 @@ export function interruptible(
   leave: () => void = () => process.exit(130),
 ): { readonly signal: AbortSignal; readonly heard: () => void } {
   const controller = new AbortController();
-  const wished = (): void => {
+  const onStopRequest = (): void => {
     if (controller.signal.aborted) {
       say('stopped without cleanup: the next build removes the leftover resources');
       say('reason: interrupted');
@@ -28,5 +28,5 @@ export function interruptible(
     say('interrupted: cleaning up (press Ctrl-C again to leave that to the next build)');
     controller.abort(new Error('interrupted'));
   };
-  return { signal: controller.signal, heard: oncePerWish(wished, now) };
+  return { signal: controller.signal, heard: deduplicateStopSignals(onStopRequest, now) };
 }

@@ -9,7 +9,7 @@ import { terminal } from './terminal.js';
 const say = (line: string): void => void process.stderr.write(`${terminalLine(line)}\n`);
 
 /** Runs one command line and returns the exit code: 0 success, 1 error, 130 interrupted. Data goes to stdout, everything else to stderr. */
-export async function program(args: readonly string[], given: NodeJS.ProcessEnv): Promise<number> {
+export async function runProgram(args: readonly string[], given: NodeJS.ProcessEnv): Promise<number> {
   const environment = commandEnvironment(given);
   using interrupt = onInterrupt(say);
   const { signal } = interrupt;

@@ -4,7 +4,7 @@ import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { BuildRefused } from '../build-refused.js';
 import type { ImageDefinition } from './definition.js';
 import { locate } from './folders.js';
-import { lengthWithin, readLimited } from './read-limited.js';
+import { measureFile, readLimited } from './read-limited.js';
 import { readableBy, readerAt, type Reader } from './line-endings.js';
 
 /** The bytes of every file and script a definition names, by its relative path. */
@@ -59,7 +59,7 @@ export async function readContents(
     lengths.set(
       one.path,
       given.get(one.path)?.length ??
-        (await orDefinitionError(one, lengthWithin(onDisk(one.path), uploadLimitBytes))),
+        (await orDefinitionError(one, measureFile(onDisk(one.path), uploadLimitBytes))),
     );
   }
   if ([...lengths.values()].reduce((sum, length) => sum + length, 0) > wholeLimitBytes) {

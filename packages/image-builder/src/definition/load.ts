@@ -35,7 +35,7 @@ export async function loadDefinition(
   parameters: Readonly<Record<string, string>> = {},
   modules: ProvidedModules = {},
 ): Promise<LoadedDefinition> {
-  const file = await definitionFile(resolve(folder));
+  const file = await findDefinitionFile(resolve(folder));
   const module = await importFile(file, modules);
   if (!('image' in module))
     throw new BuildRefused('definition', `${file}: it exports nothing named "image".`);
@@ -80,7 +80,7 @@ function firstIssue(error: z.ZodError): string {
   return `${field.replace(/^\./, '') || 'image'}: ${issue.message}.`;
 }
 
-async function definitionFile(folder: string): Promise<string> {
+async function findDefinitionFile(folder: string): Promise<string> {
   for (const name of ['image.ts', 'image.js']) {
     const file = join(folder, name);
     const isThere = await access(file).then(

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { definitionDigest } from './digest.js';
-import { scriptDefinition, type ScriptImage } from './script-definition.js';
+import { createScriptDefinition, type ScriptImage } from './script-definition.js';
 
 let folder: string;
 beforeAll(async () => {
@@ -17,7 +17,7 @@ async function load(text: string, more: Partial<ScriptImage> = {}, path = 'insta
   const script = join(folder, path);
   await mkdir(dirname(script), { recursive: true });
   await writeFile(script, text);
-  return scriptDefinition({ base, script, name: 'kv', ...more });
+  return createScriptDefinition({ base, script, name: 'kv', ...more });
 }
 
 test('a copy of the script with a byte-order mark and CRLF in another folder is the same image', async () => {
@@ -49,7 +49,7 @@ test('a given user is used, and an ARM image is built on an ARM instance', async
 });
 
 test('a missing script, an empty script and an invalid name are refused', async () => {
-  await expect(scriptDefinition({ base, script: join(folder, 'none.sh'), name: 'kv' })).rejects.toThrow(
+  await expect(createScriptDefinition({ base, script: join(folder, 'none.sh'), name: 'kv' })).rejects.toThrow(
     /^--script: .*none\.sh cannot be read/,
   );
   await expect(load('\uFEFF\r\n')).rejects.toThrow(/install\.sh is empty/);

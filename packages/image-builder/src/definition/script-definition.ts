@@ -39,7 +39,7 @@ const systemdTest = {
  * Creates the definition of an image that has no `image.ts`. Its digest depends on the script's name and content, not on its folder.
  * @throws {BuildRefused} if the script is unreadable or empty, or a setting is invalid.
  */
-export async function scriptDefinition(image: ScriptImage): Promise<LoadedDefinition> {
+export async function createScriptDefinition(image: ScriptImage): Promise<LoadedDefinition> {
   const { base, name, user, rootGiB } = image;
   const baseName = base.Name ?? '';
   const script = basename(image.script);

@@ -4,7 +4,7 @@ import { BuildRefused } from '../build-refused.js';
 import type { Watch } from '../build/events.js';
 import { lastLine } from '../machine/last-line.js';
 import { succeeded } from '../machine/machine.js';
-import { docker } from './docker.js';
+import { runDocker } from './docker.js';
 
 /** The label that records a container's build process, so that a later build can remove it once that process is dead. */
 const ownerLabel = 'moult.build-owner';
@@ -29,7 +29,7 @@ export async function startContainer(
   const marks = ['--name', name, '--label', `${ownerLabel}=${ownerText(thisProcess())}`];
   const means = ['--init', '--tmpfs', '/run', '--tmpfs', '/tmp:exec,mode=1777'];
   try {
-    const outcome = await docker(
+    const outcome = await runDocker(
       ['run', '--detach', ...marks, ...means, '--entrypoint', 'sleep', base, 'infinity'],
       { deadlineSeconds: 120, signal },
     );
@@ -47,7 +47,7 @@ export async function startContainer(
 export async function removeDeadContainers(watch: Watch): Promise<void> {
   const format = `{{.ID}} {{.Label "${ownerLabel}"}}`;
   const filter = ['--all', '--no-trunc', '--filter', `label=${ownerLabel}`];
-  const listed = await docker(['ps', ...filter, '--format', format], { deadlineSeconds: 60 });
+  const listed = await runDocker(['ps', ...filter, '--format', format], { deadlineSeconds: 60 });
   if (!succeeded(listed)) {
     throw new BuildRefused('base', `Cannot list Docker containers: ${lastLine(listed.tail)}`);
   }
@@ -62,7 +62,7 @@ export async function removeDeadContainers(watch: Watch): Promise<void> {
 
 /** Removes a container and returns whether it existed. */
 async function remove(id: string): Promise<boolean> {
-  const { stdout } = await docker(['rm', '--force', '--volumes', id], { deadlineSeconds: 60 });
+  const { stdout } = await runDocker(['rm', '--force', '--volumes', id], { deadlineSeconds: 60 });
   return stdout.trim() === id;
 }
 

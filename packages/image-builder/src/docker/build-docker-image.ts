@@ -1,7 +1,7 @@
 import { BuildRefused } from '../build-refused.js';
 import { BuildLog } from '../build/log.js';
 import type { BuildSettings } from '../build/settings.js';
-import { step } from '../build/step.js';
+import { runStep } from '../build/step.js';
 import type { LoadedDefinition } from '../definition/load.js';
 import { obtainAll } from '../steps/obtain-all.js';
 import { prepareApt } from '../steps/apt.js';
@@ -45,22 +45,22 @@ export async function buildDockerImage(
   const { command } = definition.docker;
   await using log = new BuildLog(settings.logDir, `${definition.name}-${definition.version}-docker.log`);
   const context = { watch: settings.watch, log, signal: settings.signal };
-  const sources = await step(context, 'obtain sources', () => obtainAll(loaded, settings, { log }));
-  await step(context, 'remove leftovers', () => removeDeadContainers(settings.watch));
+  const sources = await runStep(context, 'obtain sources', () => obtainAll(loaded, settings, { log }));
+  await runStep(context, 'remove leftovers', () => removeDeadContainers(settings.watch));
   const { signal } = settings;
   const build = `${definition.name}-${definition.version}`;
-  await using container = await step(context, 'start container', () =>
+  await using container = await runStep(context, 'start container', () =>
     startContainer(names.base, { build, signal }),
   );
   const machine = containerMachine(container.id);
   const work = { ...context, loaded, sources, environment: settings.environment };
-  await step(context, 'prepare apt', () => prepareApt(machine, work));
-  await step(context, 'upload', () => upload(machine, work));
+  await runStep(context, 'prepare apt', () => prepareApt(machine, work));
+  await runStep(context, 'upload', () => upload(machine, work));
   await provision(machine, work);
   const tests = definition.tests.filter(({ where }) => where === 'anywhere');
   await machine.place(scriptFiles(work, tests), { signal });
   const passed = await runTests(machine, work, tests);
-  await step(context, 'flatten', () => flatten(container.id, { tag: names.tag, command }, { signal }));
+  await runStep(context, 'flatten', () => flatten(container.id, { tag: names.tag, command }, { signal }));
   return {
     tag: names.tag,
     name: definition.name,

@@ -1,7 +1,7 @@
 import { quoted, type UploadedFile, UploadFailed } from '@moult/aws/internal';
 import { guarded } from '../machine/guard.js';
 import { describeEnd, succeeded, type Machine } from '../machine/machine.js';
-import { docker } from './docker.js';
+import { runDocker } from './docker.js';
 
 /** Adapts a running container to the {@link Machine} interface. Commands run as root, and there is no init system. */
 export function containerMachine(id: string): Machine {
@@ -9,7 +9,7 @@ export function containerMachine(id: string): Machine {
     name: `container ${id.slice(0, 12)}`,
     run: async (script, { deadlineSeconds, signal, onOutput }) => {
       const guard = guarded(script, deadlineSeconds);
-      const outcome = await docker(['exec', '-i', id, 'sh', '-c', guard.command], {
+      const outcome = await runDocker(['exec', '-i', id, 'sh', '-c', guard.command], {
         input: guard.input,
         deadlineSeconds: guard.clientSeconds,
         signal,
@@ -30,7 +30,7 @@ async function place(
 ): Promise<void> {
   const file = quoted(path);
   const script = `set -eu; mkdir -p "$(dirname ${file})"; cat >${file}; chown ${quoted(owner)} ${file}; chmod ${mode.toString(8)} ${file}`;
-  const outcome = await docker(['exec', '-i', id, 'sh', '-c', script], {
+  const outcome = await runDocker(['exec', '-i', id, 'sh', '-c', script], {
     deadlineSeconds: 300,
     signal,
     input: content,

@@ -3,7 +3,7 @@ import { childEnvironment } from '../child-environment.js';
 import type { RunOptions, RunOutcome } from '../machine/machine.js';
 
 /** Runs the Docker CLI without a shell, streams its output and keeps the last part of it. */
-export async function docker(
+export async function runDocker(
   args: readonly string[],
   options: RunOptions & { readonly input?: string | Uint8Array },
 ): Promise<RunOutcome & { readonly stdout: string }> {

@@ -25,7 +25,7 @@ export async function flatten(
     ...options,
     stdio: ['pipe', 'ignore', 'pipe'],
   });
-  const ends = [ended('export', source), ended('import', sink)];
+  const ends = [waitForExit('export', source), waitForExit('import', sink)];
   // Ignore a broken pipe between `docker export` and `docker import`, because their exit statuses are more informative.
   await pipeline(source.stdout, sink.stdin).catch(() => undefined);
   const failed = (await Promise.all(ends)).filter((end) => end !== undefined);
@@ -34,7 +34,7 @@ export async function flatten(
 }
 
 /** Waits for a process and describes its failure; undefined if it succeeded. */
-async function ended(
+async function waitForExit(
   name: string,
   child: Pick<ReturnType<typeof spawn>, 'once' | 'stderr'>,
 ): Promise<string | undefined> {

@@ -33,7 +33,7 @@ export function sshMachine(session: SshSession): Machine {
     },
     place: async (files, { signal }) => {
       const options = { deadlineMs: uploadMs, signal };
-      const alone = await unpacked(session, files, options);
+      const alone = await uploadAsArchive(session, files, options);
       for (let at = 0; at < alone.length; at += uploadsAtOnce) {
         await Promise.all(alone.slice(at, at + uploadsAtOnce).map((file) => upload(session, file, options)));
       }
@@ -45,7 +45,7 @@ export function sshMachine(session: SshSession): Machine {
  * Uploads small root-owned files as one archive, because each individual upload starts a login shell. Returns the files that remain. If
  * unpacking fails, that is all of them, since individual uploads report the file and the cause.
  */
-async function unpacked(
+async function uploadAsArchive(
   session: SshSession,
   files: readonly UploadedFile[],
   options: { readonly deadlineMs: number; readonly signal?: AbortSignal | undefined },

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { debianMirror, mirrorIn } from './debian-mirror.js';
+import { findDebianMirror, mirrorIn } from './debian-mirror.js';
 
 test('the archive is the one that apt uses, and not the one with security updates alone', () => {
   const targets = [
@@ -12,13 +12,15 @@ test('the archive is the one that apt uses, and not the one with security update
 });
 
 test('MOULT_DEBIAN_MIRROR takes precedence', async () => {
-  expect(await debianMirror({ MOULT_DEBIAN_MIRROR: 'http://mirror.example/debian' })).toBe(
+  expect(await findDebianMirror({ MOULT_DEBIAN_MIRROR: 'http://mirror.example/debian' })).toBe(
     'http://mirror.example/debian',
   );
 });
 
 test('security updates come from the archive beside it', async () => {
   const environment = { MOULT_DEBIAN_MIRROR: 'http://mirror.example/debian/' };
-  expect(await debianMirror(environment, 'bookworm')).toBe('http://mirror.example/debian/');
-  expect(await debianMirror(environment, 'bookworm-security')).toBe('http://mirror.example/debian-security');
+  expect(await findDebianMirror(environment, 'bookworm')).toBe('http://mirror.example/debian/');
+  expect(await findDebianMirror(environment, 'bookworm-security')).toBe(
+    'http://mirror.example/debian-security',
+  );
 });

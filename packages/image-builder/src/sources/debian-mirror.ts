@@ -11,7 +11,7 @@ const format = '$(REPO_URI) $(ORIGIN)';
  * Returns the Debian mirror for a suite: `MOULT_DEBIAN_MIRROR`, or the one in this host's apt sources. There is no built-in default,
  * because the right mirror depends on the host's network.
  */
-export async function debianMirror(
+export async function findDebianMirror(
   environment: Readonly<Record<string, string | undefined>>,
   suite = '',
 ): Promise<string> {

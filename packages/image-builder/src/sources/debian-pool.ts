@@ -1,6 +1,6 @@
 import { variable } from '@moult/aws/internal';
 import type { SourceVariant } from '../definition/source.js';
-import { debianMirror } from './debian-mirror.js';
+import { findDebianMirror } from './debian-mirror.js';
 import { fetchUrl } from './fetch-url.js';
 import type { FetchContext } from './obtain.js';
 import { Unreachable } from './unreachable.js';
@@ -12,7 +12,7 @@ export async function fetchFromPool(
 ): Promise<Buffer> {
   if (variable(environment, 'MOULT_DEBIAN_MIRROR') === undefined)
     throw new Unreachable('MOULT_DEBIAN_MIRROR is not set');
-  const mirror = (await debianMirror(environment, variant.suite)).replace(/\/+$/, '');
+  const mirror = (await findDebianMirror(environment, variant.suite)).replace(/\/+$/, '');
   // `fetch` rejects a URL with a password, and would quote it in the error.
   if (!/^https?:\/\/[^@]+$/.test(mirror))
     throw new Unreachable('only apt can use the credentials or the protocol of MOULT_DEBIAN_MIRROR');

@@ -4,7 +4,7 @@ import { sha256 } from '../definition/contents.js';
 import { partName } from './part.js';
 
 /** Reads a download from the cache by its checksum. Returns undefined if it is missing or corrupt. */
-export async function fromDownloadCache(cacheDir: string, checksum: string): Promise<Buffer | undefined> {
+export async function readDownloadCache(cacheDir: string, checksum: string): Promise<Buffer | undefined> {
   const content = await readFile(join(cacheDir, checksum)).catch(() => undefined);
   return content === undefined || sha256(content) !== checksum ? undefined : content;
 }

@@ -2,7 +2,7 @@ import { BuildRefused } from '../build-refused.js';
 import { sha256 } from '../definition/contents.js';
 import type { PublishedRelease, SourceVariant } from '../definition/source.js';
 import { nameOf } from './describe.js';
-import { fromDownloadCache, keepDownload } from './download-cache.js';
+import { readDownloadCache, keepDownload } from './download-cache.js';
 import { fetchConda } from './fetch-conda.js';
 import { fetchDebian } from './fetch-debian.js';
 import { fetchMaven } from './fetch-maven.js';
@@ -60,7 +60,7 @@ export async function downloadListed(
   const { cacheDir, lock, fetcher = fetchVariant } = options;
   if ('sha256' in listed) {
     const variant = toVariant(release, listed.sha256);
-    const cached = await fromDownloadCache(cacheDir, listed.sha256);
+    const cached = await readDownloadCache(cacheDir, listed.sha256);
     return { variant, content: cached ?? (await download({ variant, at: 'release' }, place, options)) };
   }
   const content = await fetcher(toVariant(release, ''), options);

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { childEnvironment } from '../child-environment.js';
 import type { SourceVariant } from '../definition/source.js';
-import { debianMirror } from './debian-mirror.js';
+import { findDebianMirror } from './debian-mirror.js';
 import { fetchFromPool } from './debian-pool.js';
 import { fetchSnapshot } from './debian-snapshot.js';
 import type { FetchContext } from './obtain.js';
@@ -51,7 +51,7 @@ async function fetchWithApt(
     const list = join(state, 'sources.list');
     await mkdir(join(state, 'lists', 'partial'), { recursive: true });
     await mkdir(join(state, 'cache', 'archives', 'partial'), { recursive: true });
-    const mirror = await debianMirror(environment, variant.suite);
+    const mirror = await findDebianMirror(environment, variant.suite);
     const line = `deb [trusted=yes arch=${variant.architecture}] ${mirror} ${variant.suite} main\n`;
     await writeFile(list, line);
     const options = [

@@ -34,28 +34,28 @@ async function download(
   signal: AbortSignal | undefined,
   limits: DownloadLimits,
 ): Promise<Buffer> {
-  using patience = new DownloadTimeout();
-  const signals = signal === undefined ? patience.signal : AbortSignal.any([signal, patience.signal]);
+  using polling = new DownloadTimeout();
+  const signals = signal === undefined ? polling.signal : AbortSignal.any([signal, polling.signal]);
   try {
-    patience.allow(limits.answerMs, 'no answer');
+    polling.allow(limits.answerMs, 'no answer');
     const response = await fetchOutside(url, { signal: signals });
     const { ok, status } = response;
     if (!ok) throw new Unreachable(`${url} answers ${status}`, { isMissing: reportsMissingFile(response) });
     const chunks: Uint8Array[] = [];
     let length = 0;
-    patience.allow(limits.silenceMs, `no data after ${length} bytes`);
+    polling.allow(limits.silenceMs, `no data after ${length} bytes`);
     for await (const chunk of (response.body ?? []) as AsyncIterable<Uint8Array>) {
       length += chunk.byteLength;
       // Count the bytes, because Content-Length is optional.
       if (length > limits.bytes) throw new Unreachable(`${url} exceeds the download size limit`);
       chunks.push(chunk);
-      patience.allow(limits.silenceMs, `no data after ${length} bytes`);
+      polling.allow(limits.silenceMs, `no data after ${length} bytes`);
     }
     return Buffer.concat(chunks);
   } catch (error) {
     signal?.throwIfAborted();
     if (error instanceof Unreachable) throw error;
-    throw new Unreachable(`${url} ${patience.over ?? `does not answer (${reason(error)})`}`, {
+    throw new Unreachable(`${url} ${polling.over ?? `does not answer (${reason(error)})`}`, {
       cause: error,
     });
   }

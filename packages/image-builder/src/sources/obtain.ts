@@ -11,9 +11,9 @@ import {
   toMirrorUrl,
 } from './apt-archive.js';
 import { nameOf, originOf } from './describe.js';
-import { fromDownloadCache } from './download-cache.js';
+import { readDownloadCache } from './download-cache.js';
 import { download, downloadListed, type Placed, toVariant } from './download.js';
-import { checksumOf, verifyFileSignature } from './release.js';
+import { fetchChecksum, verifyFileSignature } from './release.js';
 import { Unreachable } from './unreachable.js';
 
 /** A downloaded and verified source. */
@@ -68,7 +68,7 @@ interface Missed {
 }
 
 /** A source to obtain, with its position for error messages, such as `image.ts of consul v2: sources[0]`. */
-interface Asked {
+interface SourceRequest {
   readonly source: Source;
   readonly place: string;
   readonly options: ObtainOptions;
@@ -86,7 +86,11 @@ export async function obtain(
 ): Promise<ObtainedSource> {
   const source = sources[index];
   if (source === undefined) throw new Error(`there is no source ${index}`);
-  const asked: Asked = { source, place: `image.ts of ${image} ${version}: sources[${index}]`, options };
+  const asked: SourceRequest = {
+    source,
+    place: `image.ts of ${image} ${version}: sources[${index}]`,
+    options,
+  };
   const eligible = source.variants
     .map((variant, at): Placed => ({ variant, at: `variants[${at}]` }))
     .filter(({ variant: { kind } }) => options.only === undefined || kind === options.only)
@@ -97,10 +101,11 @@ export async function obtain(
     const why = `"${source.name}" has no variant of kind "${options.only ?? ''}"${which}.`;
     throw new BuildRefused('source', `${asked.place}.variants: ${why}`);
   }
-  const released = hasRelease ? await fromPublisher(asked) : [];
+  const released = hasRelease ? await obtainFromPublisher(asked) : [];
   if ('content' in released) return released;
   return (
-    (await fromCache(asked, eligible, released)) ?? (await downloadFirstReachable(asked, eligible, released))
+    (await obtainFromCache(asked, eligible, released)) ??
+    (await downloadFirstReachable(asked, eligible, released))
   );
 }
 
@@ -118,16 +123,16 @@ function isAllowedFallback(
   return matchesVersion(version, archive?.version) && (release?.version !== exactly || version === exactly);
 }
 
-async function fromPublisher(asked: Asked): Promise<ObtainedSource | readonly Missed[]> {
+async function obtainFromPublisher(asked: SourceRequest): Promise<ObtainedSource | readonly Missed[]> {
   const { release, archive } = asked.source;
-  if (release !== undefined) return fromRelease(release, asked);
-  return archive === undefined ? [] : fromArchive(archive, asked);
+  if (release !== undefined) return obtainFromRelease(release, asked);
+  return archive === undefined ? [] : obtainFromArchive(archive, asked);
 }
 
 /** Obtains a package of the publisher's apt archive, or returns why it is unreachable. */
-async function fromArchive(
+async function obtainFromArchive(
   archive: ArchivePackage,
-  { source: { name }, place, options }: Asked,
+  { source: { name }, place, options }: SourceRequest,
 ): Promise<ObtainedSource | readonly Missed[]> {
   const fragment = lockFragment(archive, options.followedVersion);
   const locked = findLocked(options.lock, fragment);
@@ -137,7 +142,7 @@ async function fromArchive(
     const variant = { kind: 'url', ...file } as const;
     const mirrored = { ...variant, url: toMirrorUrl(file.url, archive, options) };
     const content =
-      (await fromDownloadCache(options.cacheDir, file.sha256)) ??
+      (await readDownloadCache(options.cacheDir, file.sha256)) ??
       (await download({ variant: mirrored, at: 'archive' }, place, options));
     const isNew = locked === undefined ? { accordingTo, lockKey: file.url + fragment } : {};
     return { name, variant, content, passedOver: [], ...isNew };
@@ -153,19 +158,19 @@ async function fromArchive(
 }
 
 /** Obtains the upstream file, or returns why it is unreachable. A locked and cached file needs no network. */
-async function fromRelease(
+async function obtainFromRelease(
   release: PublishedRelease,
-  { source: { name }, place, options }: Asked,
+  { source: { name }, place, options }: SourceRequest,
 ): Promise<ObtainedSource | readonly Missed[]> {
   const { cacheDir, lock, signal } = options;
   const { version, url, fileSignature } = release;
   const locked = lock?.files[url];
-  const known = locked === undefined ? undefined : await fromDownloadCache(cacheDir, locked.sha256);
+  const known = locked === undefined ? undefined : await readDownloadCache(cacheDir, locked.sha256);
   if (locked !== undefined && known !== undefined)
     return { name, variant: toVariant(release, locked.sha256), content: known, passedOver: [] };
   options.tell?.(`getting ${url}`);
   try {
-    const file = await checksumOf(release, `${place}.release`, { locked, signal });
+    const file = await fetchChecksum(release, `${place}.release`, { locked, signal });
     const { variant, content } = await downloadListed(release, file, place, options);
     // Verify the signature of a cached file too, because the cache only proves its checksum.
     if (fileSignature !== undefined)
@@ -186,13 +191,13 @@ function missedRelease(error: unknown, place: string, what: string): Omit<Missed
   return { kind: 'url', at: 'release', because: error.message };
 }
 
-async function fromCache(
-  { source: { name }, options: { cacheDir } }: Asked,
+async function obtainFromCache(
+  { source: { name }, options: { cacheDir } }: SourceRequest,
   eligible: readonly Placed[],
   missed: readonly Missed[],
 ): Promise<ObtainedSource | undefined> {
   for (const [rank, { variant }] of eligible.entries()) {
-    const content = await fromDownloadCache(cacheDir, variant.sha256);
+    const content = await readDownloadCache(cacheDir, variant.sha256);
     if (content === undefined) continue;
     const notAsked = eligible
       .slice(0, rank)
@@ -209,7 +214,7 @@ async function fromCache(
 }
 
 async function downloadFirstReachable(
-  { source: { name }, place, options }: Asked,
+  { source: { name }, place, options }: SourceRequest,
   eligible: readonly Placed[],
   missedBefore: readonly Missed[],
 ): Promise<ObtainedSource> {

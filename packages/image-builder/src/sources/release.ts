@@ -15,7 +15,7 @@ export type ListedChecksum = LockedFile | { readonly sha512: string; readonly ac
  * Reads an upstream file's checksum from the publisher's list, after verifying the list's signature, and compares a SHA-256 with the lock.
  * Throws `Unreachable`, or {@link BuildRefused} with a message that begins with `place`.
  */
-export async function checksumOf(
+export async function fetchChecksum(
   release: PublishedRelease,
   place: string,
   { locked, signal }: { readonly locked?: LockedFile | undefined; readonly signal?: AbortSignal | undefined },

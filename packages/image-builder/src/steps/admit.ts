@@ -1,6 +1,6 @@
 import { createSocket } from 'node:dgram';
 import { AuthorizeSecurityGroupIngressCommand, type Subnet } from '@aws-sdk/client-ec2';
-import { egressAddress, refuseJump } from '@moult/aws/internal';
+import { findEgressAddress, refuseJump } from '@moult/aws/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { BuildRefused } from '../build-refused.js';
 import type { BuildSettings } from '../build/settings.js';
@@ -31,7 +31,7 @@ export async function resolveAllowedCidr(
       childEnvironment('ssh', environment),
       isPublic || host === '' ? { user } : { user, host },
     );
-    return isPublic ? `${await egressAddress(environment)}/32` : undefined;
+    return isPublic ? `${await findEgressAddress(environment)}/32` : undefined;
   } catch (cause) {
     throw unknownSourceAddress(cause);
   }
@@ -48,7 +48,7 @@ export async function admit(
   groupId: string,
   address: string,
 ): Promise<string> {
-  const cidr = requireSingleAddress(known ?? `${await ownAddress(environment, address)}/32`);
+  const cidr = requireSingleAddress(known ?? `${await findOwnAddress(environment, address)}/32`);
   const rule = { IpProtocol: 'tcp', FromPort: 22, ToPort: 22, IpRanges: [{ CidrIp: cidr }] };
   const Tags = tags(own ?? {});
   const tagged =
@@ -67,9 +67,9 @@ function requireSingleAddress(cidr: string): string {
   throw new BuildRefused('launch', `--admit ${cidr}: a build admits one address only, like 203.0.113.7/32.`);
 }
 
-async function ownAddress(environment: BuildSettings['environment'], towards: string): Promise<string> {
-  if (notPublic.test(towards)) return localAddress(towards);
-  return egressAddress(environment).catch((cause: unknown) => {
+async function findOwnAddress(environment: BuildSettings['environment'], towards: string): Promise<string> {
+  if (notPublic.test(towards)) return findLocalAddress(towards);
+  return findEgressAddress(environment).catch((cause: unknown) => {
     throw unknownSourceAddress(cause);
   });
 }
@@ -84,7 +84,7 @@ function unknownSourceAddress(cause: unknown): BuildRefused {
 }
 
 /** Returns the local source address for packets to `towards`. Connecting a UDP socket sends nothing. */
-async function localAddress(towards: string): Promise<string> {
+async function findLocalAddress(towards: string): Promise<string> {
   const socket = createSocket('udp4');
   try {
     await new Promise<void>((resolve, reject) => {

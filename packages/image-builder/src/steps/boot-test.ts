@@ -1,6 +1,6 @@
 import type { HostKey } from '@moult/aws/internal';
 import type { BuildRun } from '../build/run.js';
-import { step } from '../build/step.js';
+import { runStep } from '../build/step.js';
 import type { ImageTest } from '../definition/definition.js';
 import { testReason } from '../machine/last-line.js';
 import { describeEnd, succeeded, type Machine } from '../machine/machine.js';
@@ -55,7 +55,7 @@ export async function runTests(
 ): Promise<readonly string[]> {
   for (const test of tests) {
     const name = testName(test);
-    await step(work, `test ${name}`, async () => {
+    await runStep(work, `test ${name}`, async () => {
       const outcome = await runScript(machine, work, test);
       if (succeeded(outcome)) return;
       const said = testReason(outcome.tail);

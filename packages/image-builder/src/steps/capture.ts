@@ -11,7 +11,7 @@ import { stamp } from '../build/stamp.js';
 import { buildFeatureTags, markTags, tagKeys, tags } from '../build/tags.js';
 import { removeImage } from '../catalogue/remove-image.js';
 import { sourcesTag } from './sources-tag.js';
-import { stateOfInstance } from './terminate.js';
+import { readInstanceState } from './terminate.js';
 
 const stopMs = 600_000;
 
@@ -27,7 +27,7 @@ export async function stop(
   await settings.ec2.send(new StopInstancesCommand({ InstanceIds: [instanceId] }));
   await poll(
     async (abortSignal) => {
-      const state = await stateOfInstance(settings.ec2, instanceId, abortSignal);
+      const state = await readInstanceState(settings.ec2, instanceId, abortSignal);
       return state === 'stopped'
         ? { kind: 'done', value: undefined }
         : { kind: 'not-yet', because: `it is ${state}` };

@@ -1,5 +1,5 @@
 import { DescribeSubnetsCommand, type EC2Client, type Subnet } from '@aws-sdk/client-ec2';
-import { findInstanceType, unfit, zonesWith, withAllPages } from '@moult/aws/internal';
+import { findInstanceType, unfit, listZonesOffering, withAllPages } from '@moult/aws/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { BuildRefused } from '../build-refused.js';
 import type { BuildRun } from '../build/run.js';
@@ -21,8 +21,8 @@ export async function chooseSubnet(
     });
   const [type, zones, subnets] = await Promise.all([
     ask(findInstanceType(ec2, instanceType)),
-    ask(zonesWith(ec2, instanceType)),
-    subnetsOf(ec2, subnetId),
+    ask(listZonesOffering(ec2, instanceType)),
+    listSubnets(ec2, subnetId),
   ]);
   const because = type === 'unknown' ? null : unfit(instanceType, type, base.architecture ?? null);
   if (because !== null) throw new BuildRefused('launch', `image.ts: instanceType: ${because}`);
@@ -33,7 +33,7 @@ export async function chooseSubnet(
   throw new BuildRefused('launch', noSubnetMessage({ subnetId, instanceType, zones, found: subnets.length }));
 }
 
-async function subnetsOf(ec2: EC2Client, subnetId: string | undefined): Promise<readonly Subnet[]> {
+async function listSubnets(ec2: EC2Client, subnetId: string | undefined): Promise<readonly Subnet[]> {
   const { Subnets = [] } = await ec2.send(
     subnetId === undefined
       ? withAllPages(new DescribeSubnetsCommand({ Filters: [{ Name: 'default-for-az', Values: ['true'] }] }))

@@ -1,7 +1,7 @@
 import { BuildRefused } from '../build-refused.js';
 import type { Watch } from '../build/events.js';
 import type { BuildLog } from '../build/log.js';
-import { step } from '../build/step.js';
+import { runStep } from '../build/step.js';
 import { lastLine } from '../machine/last-line.js';
 import { describeEnd, type Machine, succeeded } from '../machine/machine.js';
 import { workDir } from './work-dir.js';
@@ -35,7 +35,7 @@ export function installUpdates(
   work: { readonly watch: Watch; readonly log: BuildLog; readonly signal?: AbortSignal | undefined },
 ): Promise<void> {
   const name = 'install updates';
-  return step(work, name, async () => {
+  return runStep(work, name, async () => {
     const outcome = await machine.run(`set -a; . ${workDir}/environment; set +a; ${script}`, {
       deadlineSeconds,
       signal: work.signal,

@@ -3,7 +3,7 @@ import { dial, readHostKeys } from '@moult/aws';
 import { isFatalAwsError, poll, type HostKey, type SshSession } from '@moult/aws/internal';
 import { BuildRefused } from '../build-refused.js';
 import type { BuildRun } from '../build/run.js';
-import { step } from '../build/step.js';
+import { runStep } from '../build/step.js';
 import type { Access } from './access.js';
 import { admit } from './admit.js';
 import { overBastion } from './over-bastion.js';
@@ -42,16 +42,16 @@ const loginMs = 180_000;
 export async function launch(run: BuildRun, access: Access, what: Launch): Promise<BuildInstance> {
   const { settings, undo } = run;
   const context = { watch: settings.watch, log: run.log, signal: settings.signal };
-  const instanceId = await step(context, `launch ${what.role} instance`, async () => {
+  const instanceId = await runStep(context, `launch ${what.role} instance`, async () => {
     const id = await runInstance(run, access, what);
     const made = { what: `instance ${id}`, step: `terminate ${what.role} instance` };
     undo.add(made, () => terminate(settings.ec2, id));
     return id;
   });
-  const host = await step(context, `start ${what.role} instance`, (tell) =>
+  const host = await runStep(context, `start ${what.role} instance`, (tell) =>
     awaitRunning(run, instanceId, tell),
   );
-  const hostKeys = await step(context, `read host keys of ${what.role} instance`, async (tell) => {
+  const hostKeys = await runStep(context, `read host keys of ${what.role} instance`, async (tell) => {
     const [keys, cidr] = await Promise.all([
       readHostKeys(settings.ec2, instanceId, {
         deadlineMs: consoleMs,
@@ -64,7 +64,7 @@ export async function launch(run: BuildRun, access: Access, what: Launch): Promi
     run.log.write(`admitted ${cidr} to ${access.groupId}\n`);
     return keys;
   });
-  const session = await step(context, `log in on ${what.role} instance`, (tell) =>
+  const session = await runStep(context, `log in on ${what.role} instance`, (tell) =>
     dial(
       {
         name: instanceId,

@@ -2,7 +2,7 @@ import { quoted, type UploadedFile } from '@moult/aws/internal';
 import { BuildRefused } from '../build-refused.js';
 import type { Watch } from '../build/events.js';
 import type { BuildLog } from '../build/log.js';
-import { step } from '../build/step.js';
+import { runStep } from '../build/step.js';
 import type { Script } from '../definition/definition.js';
 import type { LoadedDefinition } from '../definition/load.js';
 import { lastLine } from '../machine/last-line.js';
@@ -54,7 +54,7 @@ export async function provision(machine: Machine, work: Provisioning): Promise<v
   const { name, version, installsUpdates, provision: scripts } = work.loaded.definition;
   if (installsUpdates === true) await installUpdates(machine, work);
   for (const [index, script] of scripts.entries()) {
-    await step(work, `provision ${script.script}`, async () => {
+    await runStep(work, `provision ${script.script}`, async () => {
       const outcome = await runScript(machine, work, script);
       if (succeeded(outcome)) return;
       const origin = work.loaded.origin ?? `image.ts of ${name} ${version}: provision[${index}]`;

@@ -1,7 +1,7 @@
 import { CreateTagsCommand } from '@aws-sdk/client-ec2';
 import type { BuildRun } from '../build/run.js';
 import { tagKeys, tags } from '../build/tags.js';
-import { imageSnapshotIds } from '../catalogue/remove-image.js';
+import { listImageSnapshotIds } from '../catalogue/remove-image.js';
 import { unmark } from './unmark.js';
 
 /**
@@ -9,7 +9,7 @@ import { unmark } from './unmark.js';
  * crash between the two calls.
  */
 export async function publish({ settings }: BuildRun, imageId: string): Promise<void> {
-  const Resources = [imageId, ...(await imageSnapshotIds(settings.ec2, imageId))];
+  const Resources = [imageId, ...(await listImageSnapshotIds(settings.ec2, imageId))];
   await settings.ec2.send(new CreateTagsCommand({ Resources, Tags: tags({ [tagKeys.status]: 'tested' }) }));
   await unmark(settings.ec2, Resources);
 }

@@ -13,7 +13,7 @@ const plant = (path: string, text: string): void => {
   writeFileSync(join(root, path), text);
 };
 
-const look = (): { readonly status: number | null; readonly said: string } => {
+const observe = (): { readonly status: number | null; readonly said: string } => {
   const { status, stdout, stderr } = spawnSync('sh', ['-s'], {
     input: residueScript(root),
     encoding: 'utf8',
@@ -43,7 +43,7 @@ beforeEach(() => {
 afterEach(() => rmSync(root, { recursive: true }));
 
 test('a machine that was cleaned has no residue', () => {
-  expect(look()).toEqual({ status: 0, said: '' });
+  expect(observe()).toEqual({ status: 0, said: '' });
 });
 
 // Safety rule: no machine-specific or personal data may enter an image.
@@ -71,12 +71,12 @@ test.each<[what: string, path: string, text: string]>([
   ['swap space in /etc/fstab', 'etc/fstab', '/swapfile none swap sw 0 0\n'],
 ])('residue is found and named: %s', (what, path, text) => {
   plant(path, text);
-  expect(look()).toEqual({ status: 1, said: `residue: ${what}\n` });
+  expect(observe()).toEqual({ status: 1, said: `residue: ${what}\n` });
 });
 
 test("the machine's own swap space is reported, but the container host's is not", () => {
   plant('proc/swaps', `${swaps}/swapfile                               file\t\t1024\t\t0\t\t-2\n`);
-  expect(look()).toEqual({ status: 0, said: '' });
+  expect(observe()).toEqual({ status: 0, said: '' });
   plant('swapfile', 'SWAPSPACE2');
-  expect(look()).toEqual({ status: 1, said: 'residue: swap space /swapfile\n' });
+  expect(observe()).toEqual({ status: 1, said: 'residue: swap space /swapfile\n' });
 });

@@ -10,10 +10,10 @@ const retryMs = 60_000;
 
 /** Terminates an instance and waits until it is gone. An instance that EC2 does not list for several seconds counts as gone. */
 export async function terminate(ec2: EC2Client, instanceId: string): Promise<void> {
-  if (!(await asked(ec2, instanceId))) return;
+  if (!(await requestTermination(ec2, instanceId))) return;
   await poll(
     async (abortSignal) => {
-      const state = await stateOfInstance(ec2, instanceId, abortSignal);
+      const state = await readInstanceState(ec2, instanceId, abortSignal);
       return state === 'terminated' || state === 'absent'
         ? { kind: 'done', value: undefined }
         : { kind: 'not-yet', because: `it is ${state}` };
@@ -26,7 +26,7 @@ export async function terminate(ec2: EC2Client, instanceId: string): Promise<voi
  * Requests termination and returns whether EC2 knew the instance. NotFound is retried, because a new instance may not be visible yet and an
  * interrupted build would leave it running (https://docs.aws.amazon.com/ec2/latest/devguide/eventual-consistency.html).
  */
-async function asked(ec2: EC2Client, instanceId: string): Promise<boolean> {
+async function requestTermination(ec2: EC2Client, instanceId: string): Promise<boolean> {
   const begun = performance.now();
   return poll(
     async () => {
@@ -45,7 +45,11 @@ async function asked(ec2: EC2Client, instanceId: string): Promise<boolean> {
 }
 
 /** Returns the instance's state name, or `absent` if EC2 does not list it. */
-export async function stateOfInstance(ec2: EC2Client, id: string, abortSignal: AbortSignal): Promise<string> {
+export async function readInstanceState(
+  ec2: EC2Client,
+  id: string,
+  abortSignal: AbortSignal,
+): Promise<string> {
   try {
     const { Reservations = [] } = await ec2.send(new DescribeInstancesCommand({ InstanceIds: [id] }), {
       abortSignal,

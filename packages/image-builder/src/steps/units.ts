@@ -1,5 +1,5 @@
 import { quoted } from '@moult/aws/internal';
-import { step } from '../build/step.js';
+import { runStep } from '../build/step.js';
 import type { ImageDefinition } from '../definition/definition.js';
 import { testReason } from '../machine/last-line.js';
 import { succeeded, type Machine } from '../machine/machine.js';
@@ -38,7 +38,7 @@ done
 export async function testUnits(machine: Machine, work: Provisioning): Promise<readonly string[]> {
   const units = unitsOf(work.loaded.definition);
   if (units.length === 0) return [];
-  await step(work, 'test units', async () => {
+  await runStep(work, 'test units', async () => {
     const outcome = await machine.run(unitsScript(units), {
       deadlineSeconds: querySeconds,
       signal: work.signal,

@@ -10,7 +10,7 @@ import { workDir } from './work-dir.js';
 const lookupSeconds = 60;
 
 /** A file to upload, with the field of `image.ts` that declares it, such as `files[0]`. */
-interface Asked extends UploadedFile {
+interface UploadRequest extends UploadedFile {
   readonly field: string;
 }
 
@@ -20,7 +20,7 @@ export async function upload(machine: Machine, work: Provisioning): Promise<void
   const { definition } = loaded;
   await refuseUnknownOwners(machine, work);
   const means = [environmentFile(work, networkVariables(work)), ...scriptFiles(work, definition.provision)];
-  const asked: Asked[] = [
+  const asked: UploadRequest[] = [
     ...sources.map(({ name, content }, index) => ({
       ...rootOnly,
       path: `${workDir}/sources/${name}`,

@@ -66,7 +66,7 @@ async function placeOf({ store, networks }: Context, id: string): Promise<Placem
   return (await networks.subnet(subnetId)).placement;
 }
 
-interface Wish {
+interface AddressRequest {
   /** The interface that receives the addresses. */
   readonly id: string;
   readonly subnetCidr: string;
@@ -78,16 +78,16 @@ interface Wish {
 }
 
 /** Validates explicitly requested addresses. An address in use moves only with AllowReassignment, and a primary address never does. */
-function checkNamed(wish: Wish): string[] {
-  for (const address of wish.named) {
-    checkInSubnet(address, wish.subnetCidr);
-    const why = addressConflict(wish, address);
+function checkNamed(request: AddressRequest): string[] {
+  for (const address of request.named) {
+    checkInSubnet(address, request.subnetCidr);
+    const why = addressConflict(request, address);
     if (why !== undefined) throw new ApiError('InvalidParameterValue', `[${address}] ${why}`);
   }
-  return [...new Set(wish.named)];
+  return [...new Set(request.named)];
 }
 
-function addressConflict({ id, held, free, reassign }: Wish, address: string): string | undefined {
+function addressConflict({ id, held, free, reassign }: AddressRequest, address: string): string | undefined {
   const network = held.get(address)?.network;
   const holder =
     network === undefined

@@ -4,14 +4,14 @@ import { settled } from '../testing/manual-clock.js';
 import { paperCloud, type PaperCloud } from '../testing/paper-cloud.js';
 
 // A fixture with a frozen clock, so that two attachments have the same timestamp and must still be distinguished.
-interface Ground {
+interface Fixture {
   readonly cloud: PaperCloud;
   readonly volume: () => Volume | undefined;
   readonly attach: (device: string) => Promise<void>;
   readonly detach: (force: boolean) => Promise<void>;
 }
 
-async function setUp(): Promise<Ground> {
+async function setUp(): Promise<Fixture> {
   const cloud = await paperCloud();
   const instanceId = await cloud.launch();
   await cloud.clock.advance(1000);

@@ -14,7 +14,7 @@ import { defineAction, type Action } from './action.js';
 import { findImage, findInstance, findSnapshot, findVolume, requireRoot } from './find.js';
 import { requireState } from './transition.js';
 
-interface Wish {
+interface ReplacementRequest {
   readonly InstanceId: string;
   readonly ImageId?: string | undefined;
   readonly SnapshotId?: string | undefined;
@@ -50,15 +50,15 @@ export const createReplaceRootVolumeTask: Action = defineAction({
   },
 });
 
-function begin(context: Context, wish: Wish, deletesReplaced: boolean): RootTask {
-  const source = sourceOf(context, wish);
+function begin(context: Context, request: ReplacementRequest, deletesReplaced: boolean): RootTask {
+  const source = sourceOf(context, request);
   const task: RootTask = {
     id: newId('replacevol'),
-    instanceId: wish.InstanceId,
+    instanceId: request.InstanceId,
     state: 'pending',
     startTime: context.clock.now(),
-    ...(wish.ImageId === undefined ? {} : { imageId: wish.ImageId }),
-    ...(wish.SnapshotId === undefined ? {} : { snapshotId: wish.SnapshotId }),
+    ...(request.ImageId === undefined ? {} : { imageId: request.ImageId }),
+    ...(request.SnapshotId === undefined ? {} : { snapshotId: request.SnapshotId }),
     deletesReplaced,
   };
   context.store.rootTasks.put(task.id, task);
@@ -66,7 +66,10 @@ function begin(context: Context, wish: Wish, deletesReplaced: boolean): RootTask
   return task;
 }
 
-function sourceOf(context: Context, { InstanceId, ImageId, SnapshotId, VolumeId }: Wish): RootSource {
+function sourceOf(
+  context: Context,
+  { InstanceId, ImageId, SnapshotId, VolumeId }: ReplacementRequest,
+): RootSource {
   const instance = findInstance(context, InstanceId);
   requireState([instance], ['running'], 'given another root volume');
   const given = Object.entries({ ImageId, SnapshotId, VolumeId }).filter(([, id]) => id !== undefined);

@@ -60,7 +60,7 @@ export async function takeSnapshot(
     ...(volume.kmsKeyId === undefined ? {} : { kmsKeyId: volume.kmsKeyId }),
     description,
     startTime: context.clock.now(),
-    content: volume.kind === 'data' ? { kind: 'volume' } : await rootFiles(context, volume),
+    content: volume.kind === 'data' ? { kind: 'volume' } : await captureRootFiles(context, volume),
   };
   if (volume.kind === 'data') await context.host.volumes.snapshot(volumeId, snapshot.id);
   const fullBytes =
@@ -74,7 +74,7 @@ export async function takeSnapshot(
 }
 
 /** Captures a root volume's files for a snapshot. A detached root volume cannot change, so its saved files are shared instead of copied. */
-async function rootFiles(
+async function captureRootFiles(
   { host }: Context,
   { attachment, hostImageId = newId('ami') }: Volume,
 ): Promise<Snapshot['content']> {

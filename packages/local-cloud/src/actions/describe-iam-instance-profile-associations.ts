@@ -17,7 +17,7 @@ export const describeIamInstanceProfileAssociations: Action = defineAction({
       params.Filter,
     );
     const all = store.instances
-      .allSeen()
+      .listVisible()
       .filter((i) => i.state !== 'terminated' && i.profileAssociationId !== undefined);
     const unknown = params.AssociationId?.find((id) => all.every((i) => i.profileAssociationId !== id));
     if (unknown !== undefined) {

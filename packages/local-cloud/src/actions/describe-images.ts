@@ -8,7 +8,7 @@ import { flag, ids, list, text } from '../protocol/params.js';
 import { imageOwner, imageXml } from '../views/image.js';
 import { defineAction, type Action } from './action.js';
 import { noImage } from './find.js';
-import { seenOf } from './seen.js';
+import { listVisible } from './list-visible.js';
 
 function filters(accountId: string): FilterTable<Image> {
   return {
@@ -50,7 +50,7 @@ export const describeImages: Action = defineAction({
   },
   async run(context, params) {
     const { store, accountId } = context;
-    const tagsOf = (image: Image) => store.tags.seen(image.id) ?? {};
+    const tagsOf = (image: Image) => store.tags.findVisible(image.id) ?? {};
     const matches = matcher(filters(accountId), params.Filter, tagsOf);
     const owned = (image: Image) =>
       params.Owner === undefined ||
@@ -58,19 +58,22 @@ export const describeImages: Action = defineAction({
     const executable = (image: Image) =>
       params.ExecutableBy === undefined ||
       params.ExecutableBy.includes(image.owner !== 'self' ? 'all' : 'self');
-    const all = seenOf(store.images, params.ImageId, noImage).filter(
+    const all = listVisible(store.images, params.ImageId, noImage).filter(
       (image) => image.state !== 'deregistered' && owned(image) && executable(image) && matches(image),
     );
     const { members, nextToken } = page(all, params);
     const isOpen = [params.ImageId, params.Owner, params.ExecutableBy].every((given) => given === undefined);
-    const shared = isOpen ? await sharedImages(context, params.Filter) : [];
+    const shared = isOpen ? await listSharedImages(context, params.Filter) : [];
     const own = members.map((image) => imageXml(image, accountId, tagsOf(image)));
     return { imagesSet: items([...own, ...shared]), nextToken };
   },
 });
 
 /** Returns the images shared by other accounts that the `image-id` filter names. As on EC2, the owner's tags are not visible. */
-async function sharedImages(context: Context, given: readonly Filter[] = []): Promise<readonly XmlNode[]> {
+async function listSharedImages(
+  context: Context,
+  given: readonly Filter[] = [],
+): Promise<readonly XmlNode[]> {
   const { store, region, accountId: account } = context;
   const named = given.find(({ name }) => name === 'image-id')?.values ?? [];
   const unknown = named.filter((id) => store.images.get(id) === undefined);

@@ -25,7 +25,7 @@ const attributes = {
   blockDeviceMapping: (i: Instance, context: Context) =>
     items(
       context.store.volumes
-        .allSeen()
+        .listVisible()
         .filter((volume) => volume.attachment?.instanceId === i.id)
         .map(deviceXml),
     ),

@@ -30,7 +30,7 @@ export const describeInstances: Action = defineAction({
     const matches = matcher(
       instanceFilters(store, accountId),
       params.Filter,
-      (i) => store.tags.seen(i.id) ?? {},
+      (i) => store.tags.findVisible(i.id) ?? {},
     );
     const all = visibleInstances(context, params.InstanceId).filter(matches);
     const { members, nextToken } = page(all, params);
@@ -44,23 +44,25 @@ export const describeInstances: Action = defineAction({
  */
 export function visibleInstances(context: Context, wanted: readonly string[] | undefined): Instance[] {
   const { instances } = context.store;
-  if (wanted === undefined) return instances.allSeen();
-  const missing = wanted.filter((id) => instances.seen(id) === undefined);
+  if (wanted === undefined) return instances.listVisible();
+  const missing = wanted.filter((id) => instances.findVisible(id) === undefined);
   if (missing.length > 0) throw noInstances(missing);
-  return [...new Set(wanted)].map((id) => instances.seen(id)).filter((instance) => instance !== undefined);
+  return [...new Set(wanted)]
+    .map((id) => instances.findVisible(id))
+    .filter((instance) => instance !== undefined);
 }
 
 function reservations(context: Context, instances: readonly Instance[]): XmlNode[] {
   const { store, accountId } = context;
   const groups = new Map<string, XmlNode[]>();
-  const volumes = store.volumes.allSeen();
+  const volumes = store.volumes.listVisible();
   for (const instance of instances) {
     const group = groups.get(instance.reservationId) ?? [];
     groups.set(instance.reservationId, group);
     group.push(
       instanceXml(instance, {
         accountId,
-        tags: store.tags.seen(instance.id) ?? {},
+        tags: store.tags.findVisible(instance.id) ?? {},
         volumes: volumes.filter((volume) => volume.attachment?.instanceId === instance.id),
       }),
     );

@@ -53,13 +53,14 @@ export const describeNetworkInterfaces: Action = defineAction({
   },
   async run(context, params, call) {
     const { store, accountId } = context;
-    const tagsOf = (i: Instance) => store.tags.seen(i.network.id) ?? {};
+    const tagsOf = (i: Instance) => store.tags.findVisible(i.network.id) ?? {};
     const matches = matcher(filters(accountId), params.Filter, tagsOf);
-    const present = store.instances.allSeen().filter((i) => i.state !== 'terminated');
+    const present = store.instances.listVisible().filter((i) => i.state !== 'terminated');
     const wanted = params.NetworkInterfaceId;
     const mine = present.filter((i) => wanted?.includes(i.network.id) ?? true);
     const rest = wanted?.filter((id) => !mine.some((i) => i.network.id === id));
-    const theirs = rest?.length === 0 ? [] : await motoInterfaces(context, rest, call.params['Filter'] ?? {});
+    const theirs =
+      rest?.length === 0 ? [] : await listMotoInterfaces(context, rest, call.params['Filter'] ?? {});
     const all = [...mine.filter(matches).map((i) => interfaceXml(i, accountId, tagsOf(i))), ...theirs];
     const { members: shown, nextToken } = page(all, params);
     return { networkInterfaceSet: items(shown), nextToken };
@@ -67,7 +68,7 @@ export const describeNetworkInterfaces: Action = defineAction({
 });
 
 /** Queries moto for the interfaces that are not attached to an instance. */
-async function motoInterfaces(
+async function listMotoInterfaces(
   context: Context,
   wanted: readonly string[] | undefined,
   filter: ParamTree,

@@ -6,7 +6,7 @@ import { ApiError } from '../protocol/error.js';
 import { ids, list } from '../protocol/params.js';
 import { rootTaskXml } from '../views/root-task.js';
 import { defineAction, type Action } from './action.js';
-import { seenOf } from './seen.js';
+import { listVisible } from './list-visible.js';
 
 const filters: FilterTable<RootTask> = { 'instance-id': (task) => task.instanceId };
 
@@ -15,9 +15,9 @@ export const describeReplaceRootVolumeTasks: Action = defineAction({
   name: 'DescribeReplaceRootVolumeTasks',
   params: { ReplaceRootVolumeTaskId: list(ids.rootTask), Filter: filterParams, ...pageParams },
   run({ store }, params) {
-    const tagsOf = (task: RootTask) => store.tags.seen(task.id) ?? {};
+    const tagsOf = (task: RootTask) => store.tags.findVisible(task.id) ?? {};
     const matches = matcher(filters, params.Filter, tagsOf);
-    const all = seenOf(store.rootTasks, params.ReplaceRootVolumeTaskId, noTask).filter(matches);
+    const all = listVisible(store.rootTasks, params.ReplaceRootVolumeTaskId, noTask).filter(matches);
     const { members, nextToken } = page(all, params);
     return {
       replaceRootVolumeTaskSet: items(members.map((task) => rootTaskXml(task, tagsOf(task)))),

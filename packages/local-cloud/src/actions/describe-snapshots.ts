@@ -7,7 +7,7 @@ import { ids, list, text } from '../protocol/params.js';
 import { snapshotXml } from '../views/volume.js';
 import { defineAction, type Action } from './action.js';
 import { noSnapshot } from './find.js';
-import { seenOf } from './seen.js';
+import { listVisible } from './list-visible.js';
 
 function filters(accountId: string): FilterTable<Snapshot> {
   return {
@@ -36,13 +36,13 @@ export const describeSnapshots: Action = defineAction({
     ...pageParams,
   },
   run({ store, accountId, clock, latency }, params) {
-    const tagsOf = (snapshot: Snapshot) => store.tags.seen(snapshot.id) ?? {};
+    const tagsOf = (snapshot: Snapshot) => store.tags.findVisible(snapshot.id) ?? {};
     const matches = matcher(filters(accountId), params.Filter, tagsOf);
     // Snapshots of other accounts are never listed, so only this account can match Owner or RestorableBy.
     const mine = [params.Owner, params.RestorableBy].every(
       (who) => who?.some((one) => one === 'self' || one === accountId) ?? true,
     );
-    const all = seenOf(store.snapshots, params.SnapshotId, noSnapshot).filter((s) => mine && matches(s));
+    const all = listVisible(store.snapshots, params.SnapshotId, noSnapshot).filter((s) => mine && matches(s));
     const { members, nextToken } = page(all, params);
     const percentOf = ({ startTime }: Snapshot): number =>
       Math.min(99, Math.floor((100 * (clock.now() - startTime)) / Math.max(1, latency.snapshot[1])));

@@ -41,10 +41,14 @@ export const describeTags: Action = defineAction({
 
 function entries(store: Store): TagEntry[] {
   const owned = [store.instances, store.volumes, store.snapshots, store.images].flatMap((table) =>
-    table.allSeen().map(({ id }) => id),
+    table.listVisible().map(({ id }) => id),
   );
-  const interfaces = store.instances.allSeen().map(({ network }) => network.id);
+  const interfaces = store.instances.listVisible().map(({ network }) => network.id);
   return [...owned, ...interfaces].flatMap((resourceId) =>
-    Object.entries(store.tags.seen(resourceId) ?? {}).map(([key, value]) => ({ resourceId, key, value })),
+    Object.entries(store.tags.findVisible(resourceId) ?? {}).map(([key, value]) => ({
+      resourceId,
+      key,
+      value,
+    })),
   );
 }

@@ -5,7 +5,7 @@ import { items, type XmlNode } from '../protocol/answer.js';
 import { flag, ids, list } from '../protocol/params.js';
 import { defineAction, type Action } from './action.js';
 import { noVolume } from './find.js';
-import { seenOf } from './seen.js';
+import { listVisible } from './list-visible.js';
 
 const filters: FilterTable<Volume> = {
   'availability-zone': (v) => v.zone,
@@ -18,7 +18,7 @@ export const describeVolumeStatus: Action = defineAction({
   params: { VolumeId: list(ids.volume), Filter: filterParams, IncludeManagedResources: flag, ...pageParams },
   run({ store, clock }, params) {
     const matches = matcher(filters, params.Filter);
-    const all = seenOf(store.volumes, params.VolumeId, noVolume).filter(matches);
+    const all = listVisible(store.volumes, params.VolumeId, noVolume).filter(matches);
     const { members, nextToken } = page(all, params);
     return { volumeStatusSet: items(members.map((one) => statusXml(one, clock.now()))), nextToken };
   },

@@ -8,7 +8,7 @@ import { ids, list } from '../protocol/params.js';
 import { modificationXml } from '../views/volume-modification.js';
 import { defineAction, type Action } from './action.js';
 import { noVolume } from './find.js';
-import { seenOf } from './seen.js';
+import { listVisible } from './list-visible.js';
 
 const number = (value: number | undefined) => (value === undefined ? [] : String(value));
 
@@ -32,8 +32,8 @@ export const describeVolumesModifications: Action = defineAction({
   params: { VolumeId: list(ids.volume), Filter: filterParams, ...pageParams },
   run({ store }, params) {
     const matches = matcher(filters, params.Filter);
-    if (params.VolumeId !== undefined) seenOf(store.volumes, params.VolumeId, noVolume);
-    const all = seenOf(store.modifications, params.VolumeId, noModification).filter(matches);
+    if (params.VolumeId !== undefined) listVisible(store.volumes, params.VolumeId, noVolume);
+    const all = listVisible(store.modifications, params.VolumeId, noModification).filter(matches);
     const { members, nextToken } = page(all, params);
     return { volumeModificationSet: items(members.map(modificationXml)), nextToken };
   },

@@ -7,7 +7,7 @@ import { flag, ids, list } from '../protocol/params.js';
 import { volumeXml } from '../views/volume.js';
 import { defineAction, type Action } from './action.js';
 import { noVolume } from './find.js';
-import { seenOf } from './seen.js';
+import { listVisible } from './list-visible.js';
 
 const filters: FilterTable<Volume> = {
   'attachment.attach-time': (v) => (v.attachment === undefined ? [] : timestamp(v.attachment.attachTime)),
@@ -32,9 +32,9 @@ export const describeVolumes: Action = defineAction({
   name: 'DescribeVolumes',
   params: { VolumeId: list(ids.volume), Filter: filterParams, IncludeManagedResources: flag, ...pageParams },
   run({ store }, params) {
-    const tagsOf = (volume: Volume) => store.tags.seen(volume.id) ?? {};
+    const tagsOf = (volume: Volume) => store.tags.findVisible(volume.id) ?? {};
     const matches = matcher(filters, params.Filter, tagsOf);
-    const all = seenOf(store.volumes, params.VolumeId, noVolume).filter(matches);
+    const all = listVisible(store.volumes, params.VolumeId, noVolume).filter(matches);
     const { members, nextToken } = page(all, params);
     return { volumeSet: items(members.map((volume) => volumeXml(volume, tagsOf(volume)))), nextToken };
   },

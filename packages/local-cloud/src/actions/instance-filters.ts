@@ -6,7 +6,7 @@ import type { Store } from '../model/store.js';
 /** The filters of DescribeInstances: https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_DescribeInstances.html */
 export function instanceFilters(store: Store, accountId: string): FilterTable<Instance> {
   const devices = (instance: Instance) =>
-    store.volumes.allSeen().filter((volume) => volume.attachment?.instanceId === instance.id);
+    store.volumes.listVisible().filter((volume) => volume.attachment?.instanceId === instance.id);
   const unlessTerminated = (read: (instance: Instance) => string | readonly string[] | undefined) => {
     return (instance: Instance) => (instance.state === 'terminated' ? [] : read(instance));
   };

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { Context, ParsedXml } from '../context.js';
-import { inForce } from '../firewall/in-force.js';
+import { applyAndEnforce } from '../firewall/in-force.js';
 import { entryCidr, requireFamily } from '../model/prefix-list-entry.js';
 import { ApiError } from '../protocol/error.js';
 import { ids, integer, list, name, text } from '../protocol/params.js';
@@ -26,7 +26,7 @@ export const modifyManagedPrefixList: Action = defineAction({
     const isVersioned = params.AddEntry !== undefined || params.RemoveEntry !== undefined;
     requireFamily(leaf(prefixList, 'addressFamily'), params.AddEntry);
     if (isVersioned) checkVersion(prefixList, params.CurrentVersion);
-    return inForce(context, () =>
+    return applyAndEnforce(context, () =>
       context.plane.ec2('ModifyManagedPrefixList', {
         ...flatten(call.params),
         // moto clears the name if the request has none.

@@ -38,7 +38,7 @@ export const modifyNetworkInterfaceAttribute: Action = defineAction({
       return await context.plane.ec2('ModifyNetworkInterfaceAttribute', flatten(call.params));
     }
     const { id, placement } = findByInterface(context, params.NetworkInterfaceId);
-    const groups = await groupsOf(context, placement.vpcId, params.SecurityGroupId);
+    const groups = await resolveGroups(context, placement.vpcId, params.SecurityGroupId);
     const { Description, SourceDestCheck } = params;
     context.store.instances.change(id, (current) => ({
       ...current,
@@ -54,7 +54,7 @@ export const modifyNetworkInterfaceAttribute: Action = defineAction({
   },
 });
 
-async function groupsOf(
+async function resolveGroups(
   context: Context,
   vpcId: string,
   wanted: readonly string[] | undefined,

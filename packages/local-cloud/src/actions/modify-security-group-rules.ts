@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { inForce } from '../firewall/in-force.js';
+import { applyAndEnforce } from '../firewall/in-force.js';
 import { ipProtocol } from '../model/permission-params.js';
 import { cidrBlock, ids, integer, ipv6CidrBlock, requiredList, text } from '../protocol/params.js';
 import { flatten } from '../protocol/query.js';
@@ -29,7 +29,9 @@ export const modifySecurityGroupRules: Action = defineAction({
   },
   async run(context, params, call) {
     const { plane, store } = context;
-    const answer = await inForce(context, () => plane.ec2('ModifySecurityGroupRules', flatten(call.params)));
+    const answer = await applyAndEnforce(context, () =>
+      plane.ec2('ModifySecurityGroupRules', flatten(call.params)),
+    );
     for (const { SecurityGroupRuleId: id, SecurityGroupRule: changed } of params.SecurityGroupRule) {
       if (store.descriptions.has(id)) store.descriptions.set(id, changed.Description ?? '');
     }

@@ -1,5 +1,5 @@
 import type { Context, ParsedXml } from '../context.js';
-import { inForce } from '../firewall/in-force.js';
+import { applyAndEnforce } from '../firewall/in-force.js';
 import { checkRules, ruleParams, type GroupPair, type Permission } from '../model/permission-params.js';
 import { omit } from '../model/omit.js';
 import { tagsFor, tagSpecifications } from '../model/tag-params.js';
@@ -34,7 +34,7 @@ function authorizing(name: string): Action {
     async run(context, params, call) {
       const { plane, store } = context;
       const asked = await withGroupId(context, params, call.params);
-      const answer = await inForce(context, () => plane.ec2(name, asked));
+      const answer = await applyAndEnforce(context, () => plane.ec2(name, asked));
       const rules = members(answer, 'securityGroupRuleSet').map((rule): XmlNode => {
         const description = askedFor(params.IpPermissions ?? [], rule);
         if (description === undefined) return rule;
@@ -54,7 +54,7 @@ function revoking(name: string): Action {
     check: (_context, params) => checkRules(params, params.SecurityGroupRuleId),
     async run(context, params, call) {
       const asked = await withGroupId(context, params, call.params);
-      return inForce(context, () => context.plane.ec2(name, asked));
+      return applyAndEnforce(context, () => context.plane.ec2(name, asked));
     },
   });
 }
@@ -66,7 +66,7 @@ interface GroupReference {
 }
 
 /** Resolves a security group's id. As on EC2, a name refers to a group in the default VPC. */
-export async function groupIdOf({ plane, networks }: Context, group: GroupReference): Promise<string> {
+export async function resolveGroupId({ plane, networks }: Context, group: GroupReference): Promise<string> {
   const { GroupId: id, GroupName: name } = group;
   if ((id === undefined) === (name === undefined)) {
     throw new ApiError('MissingParameter', 'The request must contain the parameter groupName or groupId');
@@ -84,7 +84,7 @@ async function withGroupId(
   group: GroupReference,
   params: ParamNode,
 ): Promise<Record<string, string>> {
-  return { ...everyPort(flatten(omit(params, 'GroupName'))), GroupId: await groupIdOf(context, group) };
+  return { ...everyPort(flatten(omit(params, 'GroupName'))), GroupId: await resolveGroupId(context, group) };
 }
 
 /** Fills in missing ports with -1 (all), because EC2 accepts rules without ports but moto does not. */

@@ -7,7 +7,7 @@ import { ApiError } from '../protocol/error.js';
 import { flag, integer, name, oneOf, text } from '../protocol/params.js';
 import { maintain } from './reconcile.js';
 import { findGroup, invalid, memberList, type ScalingAction, scalingAction } from './request.js';
-import { settingsFrom, sizesFrom } from './settings.js';
+import { mergeSettings, sizesFrom } from './settings.js';
 import { activityXml, groupXml } from './views.js';
 
 const AutoScalingGroupName = name();
@@ -57,7 +57,7 @@ export const groupActions: Readonly<Record<string, ScalingAction>> = {
     const group: ScalingGroup = {
       name: groupName,
       arn: `${scope}:autoScalingGroup:${randomUUID()}:autoScalingGroupName/${groupName}`,
-      settings: await settingsFrom(context, params),
+      settings: await mergeSettings(context, params),
       state: 'active',
       createdAt: clock.now(),
       checkedAt: clock.now(),
@@ -76,7 +76,7 @@ export const groupActions: Readonly<Record<string, ScalingAction>> = {
   }),
   UpdateAutoScalingGroup: scalingAction(settings, async (context, params) => {
     const group = findGroup(context, params.AutoScalingGroupName);
-    group.settings = await settingsFrom(context, params, group.settings);
+    group.settings = await mergeSettings(context, params, group.settings);
     return undefined;
   }),
   SetDesiredCapacity: scalingAction({ AutoScalingGroupName, DesiredCapacity: size }, (context, params) => {

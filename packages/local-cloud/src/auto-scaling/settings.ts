@@ -21,7 +21,7 @@ export interface SettingsRequest {
  * Merges a request into an Auto Scaling group's current settings, which are empty for a new group. Throws for unknown subnets and
  * templates, and for contradictory sizes.
  */
-export async function settingsFrom(
+export async function mergeSettings(
   context: Context,
   request: SettingsRequest,
   current: Partial<GroupSettings> = {},
@@ -29,7 +29,7 @@ export async function settingsFrom(
   const { LaunchTemplate: reference, HealthCheckType, HealthCheckGracePeriod } = request;
   const template = reference === undefined ? current.template : await findTemplate(context, reference);
   if (template === undefined) throw invalid('Valid requests must contain a LaunchTemplate.');
-  const locations = (await locationsFrom(context, request)) ?? current.locations;
+  const locations = (await resolveLocations(context, request)) ?? current.locations;
   if (locations === undefined) throw invalid('At least one Availability Zone or VPC Subnet is required.');
   return {
     template,
@@ -59,7 +59,7 @@ export function sizesFrom(
   return { min, max, desired };
 }
 
-async function locationsFrom(
+async function resolveLocations(
   { networks }: Context,
   { VPCZoneIdentifier = '', AvailabilityZones = [] }: SettingsRequest,
 ): Promise<GroupSettings['locations'] | undefined> {

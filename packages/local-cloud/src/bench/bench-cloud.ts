@@ -18,7 +18,7 @@ import {
 } from '@aws-sdk/client-ec2';
 import { LocalCloud } from '../cloud.js';
 import { startMoto } from '../moto/process.js';
-import { sshBanner, timed } from './measure.js';
+import { waitForSshBanner, measureDuration } from './measure.js';
 
 /** The benchmark fixture: a local cloud and a plain moto server with five instances each, and the measured operations. */
 export interface BenchCloud extends AsyncDisposable {
@@ -36,7 +36,7 @@ export async function openBenchCloud(): Promise<BenchCloud> {
   const { endpoint, region, credentials } = cloud;
   const ours = new EC2Client({ endpoint, region, credentials });
   const bare = new EC2Client({ endpoint: `http://127.0.0.1:${moto.port}`, region, credentials });
-  const subnets = { ours: await subnet(ours), moto: await subnet(bare) };
+  const subnets = { ours: await createSubnet(ours), moto: await createSubnet(bare) };
   const launch = async (): Promise<Instance> => {
     const run = new RunInstancesCommand({
       ImageId: cloud.baseImageId,
@@ -71,7 +71,7 @@ export async function openBenchCloud(): Promise<BenchCloud> {
     },
     attach: () => attachOnce(cloud, ours, { InstanceId: first, VolumeId: volume.VolumeId ?? '' }),
     stop: () => stopOnce(cloud, ours, first),
-    image: () => imageOnce(cloud, ours, first),
+    image: () => timeImageCreation(cloud, ours, first),
     [Symbol.asyncDispose]: async () => {
       await moto[Symbol.asyncDispose]();
       await cloud[Symbol.asyncDispose]();
@@ -79,7 +79,7 @@ export async function openBenchCloud(): Promise<BenchCloud> {
   };
 }
 
-async function subnet(ec2: EC2Client): Promise<string> {
+async function createSubnet(ec2: EC2Client): Promise<string> {
   const { Vpc } = await ec2.send(new CreateVpcCommand({ CidrBlock: '10.98.0.0/16' }));
   const made = await ec2.send(
     new CreateSubnetCommand({
@@ -110,9 +110,9 @@ async function launchToBanner(parts: {
   launch: () => Promise<Instance>;
 }): Promise<number> {
   let instance: Instance = {};
-  const ms = await timed(async () => {
+  const ms = await measureDuration(async () => {
     instance = await parts.launch();
-    await sshBanner(instance.PrivateIpAddress ?? '');
+    await waitForSshBanner(instance.PrivateIpAddress ?? '');
   });
   await parts.ec2.send(new TerminateInstancesCommand({ InstanceIds: [instance.InstanceId ?? ''] }));
   await parts.cloud.idle();
@@ -124,7 +124,7 @@ async function attachOnce(
   ec2: EC2Client,
   which: { InstanceId: string; VolumeId: string },
 ): Promise<number> {
-  const ms = await timed(async () => {
+  const ms = await measureDuration(async () => {
     await ec2.send(new AttachVolumeCommand({ ...which, Device: '/dev/sdf' }));
     await cloud.idle();
   });
@@ -134,7 +134,7 @@ async function attachOnce(
 }
 
 async function stopOnce(cloud: LocalCloud, ec2: EC2Client, instanceId: string): Promise<number> {
-  const ms = await timed(async () => {
+  const ms = await measureDuration(async () => {
     await ec2.send(new StopInstancesCommand({ InstanceIds: [instanceId] }));
     await cloud.idle();
   });
@@ -143,10 +143,10 @@ async function stopOnce(cloud: LocalCloud, ec2: EC2Client, instanceId: string): 
   return ms;
 }
 
-async function imageOnce(cloud: LocalCloud, ec2: EC2Client, instanceId: string): Promise<number> {
+async function timeImageCreation(cloud: LocalCloud, ec2: EC2Client, instanceId: string): Promise<number> {
   await ec2.send(new StopInstancesCommand({ InstanceIds: [instanceId] }));
   await cloud.idle();
-  const ms = await timed(async () => {
+  const ms = await measureDuration(async () => {
     await ec2.send(new CreateImageCommand({ InstanceId: instanceId, Name: `bench ${performance.now()}` }));
     await cloud.idle();
   });

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { hostKeyTypes } from '../guest/init-script.js';
 import { baseTag } from '../machines/base-recipe.js';
-import { sshBanner } from './measure.js';
+import { waitForSshBanner } from './measure.js';
 
 const run = promisify(execFile);
 
@@ -15,7 +15,7 @@ export interface FloorTools {
 
 const realTools: FloorTools = {
   docker: async (...args) => (await run('docker', args, { timeout: 60_000 })).stdout.trim(),
-  banner: sshBanner,
+  banner: waitForSshBanner,
   now: () => performance.now(),
 };
 
@@ -24,7 +24,7 @@ const realTools: FloorTools = {
  * comparison it generates the same host key types (no slow RSA key), disables the units that need the metadata service, and excludes
  * removing the container.
  */
-export async function dockerFloor({ docker, banner, now }: FloorTools = realTools): Promise<number> {
+export async function measureDockerFloor({ docker, banner, now }: FloorTools = realTools): Promise<number> {
   const boot =
     'cd /etc/systemd/system && for u in init user-data; do ln -sf /dev/null local-cloud-$u.service; done;' +
     'rm -f /etc/ssh/ssh_host_*;' +

@@ -1,6 +1,6 @@
 import { openBenchCloud, type BenchCloud } from './bench-cloud.js';
-import { dockerFloor } from './floor.js';
-import { median, timed } from './measure.js';
+import { measureDockerFloor } from './floor.js';
+import { median, measureDuration } from './measure.js';
 import { LocalCloud } from '../cloud.js';
 
 /** How often each benchmark is repeated. The local cloud and its baseline are measured back to back, so that noise affects them equally. */
@@ -14,7 +14,7 @@ interface Row {
   readonly against?: { readonly what: string; readonly ms: number };
 }
 
-async function paired(
+async function measurePairs(
   count: number,
   one: () => Promise<number>,
   other: () => Promise<number>,
@@ -27,25 +27,25 @@ async function paired(
   return [median(left), median(right)];
 }
 
-async function repeated(count: number, act: () => Promise<number>): Promise<number> {
+async function measureRepeatedly(count: number, act: () => Promise<number>): Promise<number> {
   const values: number[] = [];
   for (let turn = 0; turn < count; turn += 1) values.push(await act());
   return median(values);
 }
 
-async function rows(cloud: BenchCloud): Promise<Row[]> {
+async function measureRows(cloud: BenchCloud): Promise<Row[]> {
   const measured: Row[] = [];
-  const start = await repeated(pairs, async () => {
+  const start = await measureRepeatedly(pairs, async () => {
     let second: LocalCloud | undefined;
-    const ms = await timed(async () => (second = await LocalCloud.start({})));
+    const ms = await measureDuration(async () => (second = await LocalCloud.start({})));
     await second?.[Symbol.asyncDispose]();
     return ms;
   });
   measured.push({ what: 'start of a cloud, base image cached', ms: start });
-  const [launch, floor] = await paired(
+  const [launch, floor] = await measurePairs(
     pairs,
     () => cloud.launchToBanner(),
-    () => dockerFloor(),
+    () => measureDockerFloor(),
   );
   measured.push({
     what: 'RunInstances to SSH banner',
@@ -54,17 +54,20 @@ async function rows(cloud: BenchCloud): Promise<Row[]> {
   });
   for (const kind of ['instances', 'vpcs'] as const) {
     const side = (of: 'ours' | 'moto') => () =>
-      repeated(describes, () => timed(() => cloud.describe(kind, of)));
-    const [ours, moto] = await paired(pairs, side('ours'), side('moto'));
+      measureRepeatedly(describes, () => measureDuration(() => cloud.describe(kind, of)));
+    const [ours, moto] = await measurePairs(pairs, side('ours'), side('moto'));
     const what =
       kind === 'instances' ? 'DescribeInstances, 5 instances (ours)' : 'DescribeVpcs (passes through)';
     measured.push({ what, ms: ours, against: { what: 'bare moto', ms: moto } });
   }
-  measured.push({ what: 'attach, to `attached`', ms: await repeated(pairs, () => cloud.attach()) });
-  measured.push({ what: 'StopInstances to `stopped`', ms: await repeated(pairs, () => cloud.stop()) });
+  measured.push({ what: 'attach, to `attached`', ms: await measureRepeatedly(pairs, () => cloud.attach()) });
+  measured.push({
+    what: 'StopInstances to `stopped`',
+    ms: await measureRepeatedly(pairs, () => cloud.stop()),
+  });
   measured.push({
     what: 'CreateImage of a stopped machine to `available`',
-    ms: await repeated(pairs, () => cloud.image()),
+    ms: await measureRepeatedly(pairs, () => cloud.image()),
   });
   return measured;
 }
@@ -78,5 +81,5 @@ function line({ what, ms, against }: Row): string {
 }
 
 await using cloud = await openBenchCloud();
-const table = (await rows(cloud)).map(line);
+const table = (await measureRows(cloud)).map(line);
 process.stdout.write(`| what | median | against | ratio |\n| --- | --- | --- | --- |\n${table.join('\n')}\n`);

@@ -1,8 +1,8 @@
 import { connect } from 'node:net';
-import { until } from '../until.js';
+import { pollUntil } from '../until.js';
 
 /** Measures how long an action takes, in milliseconds. */
-export async function timed(act: () => Promise<unknown>): Promise<number> {
+export async function measureDuration(act: () => Promise<unknown>): Promise<number> {
   const started = performance.now();
   await act();
   return performance.now() - started;
@@ -17,13 +17,13 @@ export function median(values: readonly number[]): number {
  * Waits for the SSH banner, since a TCP connect alone proves nothing. Packets to an instance that is not up yet are dropped, as on EC2, and
  * TCP retransmits only after a second, so it uses many short attempts.
  */
-export async function sshBanner(host: string): Promise<void> {
-  const greeted = async (): Promise<true | undefined> => (await banner(host)) || undefined;
-  if ((await until(greeted, { everyMs: 10, withinMs: 60_000 })) === undefined)
+export async function waitForSshBanner(host: string): Promise<void> {
+  const greeted = async (): Promise<true | undefined> => (await receivesBanner(host)) || undefined;
+  if ((await pollUntil(greeted, { everyMs: 10, withinMs: 60_000 })) === undefined)
     throw new Error(`no SSH banner from ${host}`);
 }
 
-function banner(host: string): Promise<boolean> {
+function receivesBanner(host: string): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ host, port: 22, timeout: 20 });
     const end = (found: boolean) => {

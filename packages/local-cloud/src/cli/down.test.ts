@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { down } from './down.js';
+import { removeClouds } from './down.js';
 
 /** Runs `down` and returns its output and the force flag that it passed to cleanup. */
 async function said(force: boolean, json: boolean): Promise<{ out: string; err: string; forced: unknown }> {
@@ -9,7 +9,7 @@ async function said(force: boolean, json: boolean): Promise<{ out: string; err: 
     stderr: (text: string) => void (heard.err += text),
     exit: () => undefined,
   };
-  await down({ all: true, force, json }, terminal, (options) => {
+  await removeClouds({ all: true, force, json }, terminal, (options) => {
     heard.forced = options?.force;
     return Promise.resolve([
       { cloudId: 'dead', kind: 'removed', pid: 1 },

@@ -9,7 +9,7 @@ export interface DownOptions {
 }
 
 /** Removes the resources of dead clouds. A running cloud is reported and kept unless `force` is set. */
-export async function down(
+export async function removeClouds(
   options: DownOptions,
   terminal: Terminal,
   clean: typeof cleanup = cleanup,

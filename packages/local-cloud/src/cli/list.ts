@@ -1,4 +1,4 @@
-import { describeNoClouds, runningClouds } from '../running-clouds.js';
+import { describeNoClouds, listRunningClouds } from '../running-clouds.js';
 import { columns } from './machine-table.js';
 import type { Terminal } from './program.js';
 
@@ -9,7 +9,7 @@ export interface ListOptions {
 
 /** Lists the running clouds. Credentials appear only in the JSON output, to keep them off the screen. */
 export async function list(options: ListOptions, terminal: Terminal): Promise<void> {
-  const clouds = await runningClouds();
+  const clouds = await listRunningClouds();
   if (options.json) {
     terminal.stdout(`${JSON.stringify(clouds)}\n`);
     return;

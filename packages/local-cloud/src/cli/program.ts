@@ -1,13 +1,13 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { errorMessage } from '../error-message.js';
 import { addDoctor } from './doctor.js';
-import { down } from './down.js';
+import { removeClouds } from './down.js';
 import { addFaults } from './fault-command.js';
 import { addImages } from './images-command.js';
 import { list } from './list.js';
-import { status } from './status.js';
+import { printStatus } from './status.js';
 import { terminalLine } from './terminal-line.js';
-import { up } from './up.js';
+import { runCloud } from './up.js';
 import { unusedYes } from './yes-option.js';
 
 /** The output streams and exit code of a command: data on stdout, human-readable text on stderr. */
@@ -65,7 +65,7 @@ export function createProgram(terminal: Terminal): Command {
     .option('--account-of <cloud>', 'id of a running cloud for another region, to share its IAM and root key')
     .option(...unusedYes)
     .option('--json', 'print the settings as one JSON object', false)
-    .action((options: Parameters<typeof up>[0]) => guarded(() => up(options, terminal)));
+    .action((options: Parameters<typeof runCloud>[0]) => guarded(() => runCloud(options, terminal)));
   program
     .command('down')
     .description('Remove the leftovers of clouds whose process has ended.')
@@ -73,12 +73,12 @@ export function createProgram(terminal: Terminal): Command {
     .option('--force', 'remove running clouds, too', false)
     .option(...unusedYes)
     .option('--json', 'print the outcome as JSON', false)
-    .action((options: Parameters<typeof down>[0]) => guarded(() => down(options, terminal)));
+    .action((options: Parameters<typeof removeClouds>[0]) => guarded(() => removeClouds(options, terminal)));
   program
     .command('status')
     .description('List the clouds of this machine.')
     .option('--json', 'print them as JSON', false)
-    .action((options: Parameters<typeof status>[0]) => guarded(() => status(options, terminal)));
+    .action((options: Parameters<typeof printStatus>[0]) => guarded(() => printStatus(options, terminal)));
   program
     .command('list')
     .description('List the running clouds of this user, with the settings for clients.')

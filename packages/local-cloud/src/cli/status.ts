@@ -1,5 +1,5 @@
-import { machinesOnHost } from '../machines/machines-on-host.js';
-import { alive, defaultRegistryDir, registered } from '../machines/registry.js';
+import { listMachinesOnHost } from '../machines/machines-on-host.js';
+import { isAlive, defaultRegistryDir, listRegisteredClouds } from '../machines/registry.js';
 import { columns } from './machine-table.js';
 import type { Terminal } from './program.js';
 
@@ -9,14 +9,14 @@ export interface StatusOptions {
 }
 
 /** Lists the clouds on this host with their owning process, its state and their instances. */
-export async function status(options: StatusOptions, terminal: Terminal): Promise<void> {
-  const owners = await registered(defaultRegistryDir);
-  const machines = owners.length === 0 ? [] : await machinesOnHost();
+export async function printStatus(options: StatusOptions, terminal: Terminal): Promise<void> {
+  const owners = await listRegisteredClouds(defaultRegistryDir);
+  const machines = owners.length === 0 ? [] : await listMachinesOnHost();
   const clouds = await Promise.all(
     owners.map(async (owner) => ({
       cloudId: owner.cloudId,
       pid: owner.pid,
-      state: (await alive(owner)) ? 'running' : 'dead',
+      state: (await isAlive(owner)) ? 'running' : 'dead',
       machines: machines
         .filter(({ cloudId }) => cloudId === owner.cloudId)
         .map(({ instanceId, state }) => ({ instanceId, state })),

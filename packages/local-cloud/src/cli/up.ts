@@ -1,11 +1,11 @@
 import { LocalCloud } from '../cloud.js';
 import type { StartOptions } from '../options.js';
-import { runningClouds } from '../running-clouds.js';
+import { listRunningClouds } from '../running-clouds.js';
 import { announcement } from './announcement.js';
 import { machineTable } from './machine-table.js';
 import { interrupted } from './interrupted.js';
 import type { Terminal } from './program.js';
-import { typedCommand } from '../typed-command.js';
+import { formatCommand } from '../format-command.js';
 
 /** The options of the `up` command. */
 export interface UpOptions {
@@ -26,9 +26,9 @@ export interface UpOptions {
 const refreshIntervalMs = 500;
 
 /** Runs a cloud until interrupted and leaves nothing behind. */
-export async function up(options: UpOptions, terminal: Terminal): Promise<void> {
+export async function runCloud(options: UpOptions, terminal: Terminal): Promise<void> {
   const interrupt = interrupted(() => {
-    const down = typedCommand('down --all', process.env);
+    const down = formatCommand('down --all', process.env);
     terminal.stderr(`Interrupted twice: stopping now. "${down}" removes the leftover resources.\n`);
     process.exit(130);
   });
@@ -37,7 +37,7 @@ export async function up(options: UpOptions, terminal: Terminal): Promise<void> 
   const cloud = await LocalCloud.start({
     ...startOptions(options),
     tell: (phase) => terminal.stderr(`${phase}\n`),
-    ...(await inAccountOf(options.accountOf)),
+    ...(await resolveAccountOf(options.accountOf)),
   }).catch((error: unknown) => {
     interrupt.dispose();
     throw error;
@@ -58,12 +58,12 @@ export async function up(options: UpOptions, terminal: Terminal): Promise<void> 
 }
 
 /** Resolves `--account-of` to the running cloud whose account this cloud shares. */
-async function inAccountOf(cloudId: string | undefined): Promise<Pick<StartOptions, 'accountOf'>> {
+async function resolveAccountOf(cloudId: string | undefined): Promise<Pick<StartOptions, 'accountOf'>> {
   if (cloudId === undefined) return {};
-  const accountOf = (await runningClouds()).find((cloud) => cloud.cloudId === cloudId);
+  const accountOf = (await listRunningClouds()).find((cloud) => cloud.cloudId === cloudId);
   if (accountOf === undefined)
     throw new Error(
-      `Cloud ${cloudId} is not running; "${typedCommand('list', process.env)}" shows your clouds.`,
+      `Cloud ${cloudId} is not running; "${formatCommand('list', process.env)}" shows your clouds.`,
     );
   return { accountOf };
 }

@@ -14,7 +14,7 @@ import { run, runKey } from './ledger.js';
 import { makePlace } from './place.js';
 import { runName } from './run-name.js';
 import { openTarget, type Target } from './target.js';
-import { refusal } from './wait.js';
+import { catchRefusal } from './wait.js';
 
 // These tests run the command meant for a real AWS account against a local cloud with in-memory instances.
 
@@ -70,7 +70,7 @@ test("a killed run's resources are removed, including those tagged by a template
   expect(await vpcs(target)).toHaveLength(3);
   expect(await removeLeftRuns(target, (one) => runName(one) === run)).toEqual([run]);
   expect(await vpcs(target)).toEqual(theirs);
-  expect(await refusal(place.run())).not.toBe('no error');
+  expect(await catchRefusal(place.run())).not.toBe('no error');
 });
 
 test('on AWS nothing is created before confirmation, and nothing is left after the tests', async () => {

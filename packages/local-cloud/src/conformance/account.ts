@@ -25,7 +25,7 @@ const estimate = { hours: 2, instanceHours: 10, instance: 0.0208 + 2 * 0.05 + 0.
 const region = process.env['AWS_REGION'] ?? 'us-east-1';
 const say = (line: string): void => void process.stderr.write(`${line}\n`);
 
-async function agreed(account: string): Promise<boolean> {
+async function askForConsent(account: string): Promise<boolean> {
   const { hours, instanceHours, instance, storage } = estimate;
   const dollars = Math.ceil(10 * (instanceHours * instance + storage)) / 10;
   say(`The conformance tests run in AWS account ${account}, region ${region}, in VPCs of their own.`);
@@ -46,7 +46,7 @@ async function agreed(account: string): Promise<boolean> {
 
 async function main(): Promise<number> {
   const { Account = '' } = await new STSClient({ region }).send(new GetCallerIdentityCommand({}));
-  if (values.before === true && !(await agreed(Account))) {
+  if (values.before === true && !(await askForConsent(Account))) {
     say('Nothing was created.');
     return 1;
   }

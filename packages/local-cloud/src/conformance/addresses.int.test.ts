@@ -15,12 +15,12 @@ import {
   UnassignPrivateIpAddressesCommand,
 } from '@aws-sdk/client-ec2';
 import { expect } from 'vitest';
-import { firstInterface, on } from './login.js';
-import { inState, type Place, type RunningInstance } from './place.js';
+import { firstInterface, runOverSsh } from './login.js';
+import { waitForState, type Place, type RunningInstance } from './place.js';
 import { api, row } from './row.js';
 import type { Target } from './target.js';
 import { usePlace } from './use-place.js';
-import { eventually, refusal } from './wait.js';
+import { eventually, catchRefusal } from './wait.js';
 
 let target: Target;
 let place: Place;
@@ -59,7 +59,7 @@ row(
     const address = place.address(100);
     await assign(one, address);
     await shows(one, address);
-    expect(await refusal(assign(two, address))).toBe('InvalidParameterValue');
+    expect(await catchRefusal(assign(two, address))).toBe('InvalidParameterValue');
     await assign(two, address, true);
     await shows(two, address);
     await shows(one, address, false);
@@ -67,7 +67,7 @@ row(
 );
 
 row('a primary address cannot be reassigned', { doc: api('AssignPrivateIpAddresses') }, async () => {
-  expect(await refusal(assign(two, one.PrivateIpAddress, true))).toBe('InvalidParameterValue');
+  expect(await catchRefusal(assign(two, one.PrivateIpAddress, true))).toBe('InvalidParameterValue');
 });
 
 row(
@@ -95,11 +95,11 @@ row(
       return all.some(({ PrivateIpAddress }) => PrivateIpAddress === address);
     };
     await hold(false);
-    expect(await refusal(assign(one, address))).toBe('InvalidParameterValue');
+    expect(await catchRefusal(assign(one, address))).toBe('InvalidParameterValue');
     await assign(one, address, true);
     await shows(one, address);
     expect(await holds()).toBe(false);
-    expect(await refusal(hold(false))).toBe('InvalidParameterValue');
+    expect(await catchRefusal(hold(false))).toBe('InvalidParameterValue');
     await hold(true);
     await shows(one, address, false);
     expect(await holds()).toBe(true);
@@ -115,12 +115,12 @@ row(
       SubnetId: place.subnetId,
       PrivateIpAddress: one.PrivateIpAddress,
     });
-    expect(await refusal(target.ec2.send(asked))).toBe('InvalidIPAddress.InUse');
+    expect(await catchRefusal(target.ec2.send(asked))).toBe('InvalidIPAddress.InUse');
   },
 );
 
 row('an address outside the subnet is refused', { doc: api('AssignPrivateIpAddresses') }, async () => {
-  expect(await refusal(assign(one, '10.93.2.50'))).toBe('InvalidParameterValue');
+  expect(await catchRefusal(assign(one, '10.93.2.50'))).toBe('InvalidParameterValue');
 });
 
 row('an address cannot be unassigned twice', { doc: api('UnassignPrivateIpAddresses') }, async () => {
@@ -132,7 +132,7 @@ row('an address cannot be unassigned twice', { doc: api('UnassignPrivateIpAddres
     );
   await unassign();
   await shows(one, address, false);
-  expect(await refusal(unassign())).toBe('InvalidParameterValue');
+  expect(await catchRefusal(unassign())).toBe('InvalidParameterValue');
 });
 
 row(
@@ -145,7 +145,7 @@ row(
         SecondaryPrivateIpAddressCount: 20,
       }),
     );
-    expect(await refusal(asked)).toBe('PrivateIpAddressLimitExceeded');
+    expect(await catchRefusal(asked)).toBe('PrivateIpAddressLimitExceeded');
   },
 );
 
@@ -211,7 +211,7 @@ row(
     });
     const imds = `T=$(curl -sX PUT -H "X-aws-ec2-metadata-token-ttl-seconds: 60" http://169.254.169.254/latest/api/token); curl -s -H "X-aws-ec2-metadata-token: $T" http://169.254.169.254/latest/meta-data/network/interfaces/macs/$(cat /sys/class/net/${firstInterface}/address)/local-ipv4s`;
     const answering = (instance: RunningInstance) =>
-      on(
+      runOverSsh(
         target,
         place,
         at(instance),
@@ -219,13 +219,18 @@ row(
       );
     const imdsShows = (instance: RunningInstance) =>
       eventually('the metadata service shows the address', async () =>
-        (await on(target, place, at(instance), imds)).includes(address) ? true : undefined,
+        (await runOverSsh(target, place, at(instance), imds)).includes(address) ? true : undefined,
       );
     await assign(one, address);
     await imdsShows(one);
     await answering(one);
     const keyAt = (asked: string) =>
-      on(target, place, at(third), `ssh-keyscan -T 1 -t ed25519 ${asked} 2>/dev/null | cut -d' ' -f3`);
+      runOverSsh(
+        target,
+        place,
+        at(third),
+        `ssh-keyscan -T 1 -t ed25519 ${asked} 2>/dev/null | cut -d' ' -f3`,
+      );
     const [keyOne, keyTwo] = [await keyAt(one.PrivateIpAddress), await keyAt(two.PrivateIpAddress)];
     // The test identifies the instance behind an address by its SSH host key, so both keys must be valid and different.
     expect([keyOne, keyTwo]).toEqual([expect.stringMatching(/^AAAA/), expect.stringMatching(/^AAAA/)]);
@@ -263,18 +268,20 @@ row(
       new ModifySubnetAttributeCommand({ SubnetId, MapPublicIpOnLaunch: { Value: true } }),
     );
     const { InstanceId } = await place.runUp({ SubnetId });
-    const publicAddress = async () => (await inState(target, InstanceId, 'running')).PublicIpAddress ?? '';
-    const hostname = (host: string) => on(target, place, { instanceId: InstanceId, host }, 'hostname');
+    const publicAddress = async () =>
+      (await waitForState(target, InstanceId, 'running')).PublicIpAddress ?? '';
+    const hostname = (host: string) =>
+      runOverSsh(target, place, { instanceId: InstanceId, host }, 'hostname');
     const first = await publicAddress();
     expect(await hostname(first)).toMatch(/^ip-10-93-9-\d+\n$/);
     await target.ec2.send(new StopInstancesCommand({ InstanceIds: [InstanceId] }));
-    expect((await inState(target, InstanceId, 'stopped')).PublicIpAddress).toBeUndefined();
+    expect((await waitForState(target, InstanceId, 'stopped')).PublicIpAddress).toBeUndefined();
     await target.ec2.send(new StartInstancesCommand({ InstanceIds: [InstanceId] }));
     const second = await publicAddress();
     expect(second).not.toBe(first);
     expect(await hostname(second)).toMatch(/^ip-10-93-9-\d+\n$/);
     await target.ec2.send(new TerminateInstancesCommand({ InstanceIds: [InstanceId] }));
-    await inState(target, InstanceId, 'terminated');
+    await waitForState(target, InstanceId, 'terminated');
     await target.ec2.send(new DeleteSubnetCommand({ SubnetId }));
   },
 );

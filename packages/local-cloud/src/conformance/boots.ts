@@ -1,4 +1,4 @@
-import { on } from './login.js';
+import { runOverSsh } from './login.js';
 import type { Place } from './place.js';
 import type { Target } from './target.js';
 import { eventually } from './wait.js';
@@ -12,11 +12,11 @@ export interface Booted {
 
 /** Returns a value that identifies the instance's current boot. */
 export async function bootOf({ target, place, instanceId }: Booted): Promise<string> {
-  return on(target, place, { instanceId }, 'systemctl show -p UserspaceTimestampMonotonic --value');
+  return runOverSsh(target, place, { instanceId }, 'systemctl show -p UserspaceTimestampMonotonic --value');
 }
 
 /** Waits until the instance has rebooted. */
-export function nextBoot(machine: Booted, before: string): Promise<string> {
+export function waitForNextBoot(machine: Booted, before: string): Promise<string> {
   return eventually('the next boot', async () => {
     const boot = await bootOf(machine);
     return boot === before || boot === '' ? undefined : boot;

@@ -9,7 +9,7 @@ import type { Place } from './place.js';
 import { api, row } from './row.js';
 import type { Target } from './target.js';
 import { usePlace } from './use-place.js';
-import { refusal } from './wait.js';
+import { catchRefusal } from './wait.js';
 
 let target: Target;
 let place: Place;
@@ -35,11 +35,11 @@ const run = (counts: Pick<RunInstancesCommandInput, 'MinCount' | 'MaxCount'>) =>
   );
 
 row('a launch is refused if fewer than MinCount instances fit', { doc: api('RunInstances') }, async () => {
-  expect(await refusal(run({ MinCount: 3, MaxCount: 5 }))).toBe('InsufficientFreeAddressesInSubnet');
+  expect(await catchRefusal(run({ MinCount: 3, MaxCount: 5 }))).toBe('InsufficientFreeAddressesInSubnet');
 });
 
 row('a MinCount above MaxCount is refused', { doc: api('RunInstances') }, async () => {
-  expect(await refusal(run({ MinCount: 2, MaxCount: 1 }))).toBe('InvalidParameterCombination');
+  expect(await catchRefusal(run({ MinCount: 2, MaxCount: 1 }))).toBe('InvalidParameterCombination');
 });
 
 row(

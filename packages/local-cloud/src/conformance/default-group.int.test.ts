@@ -1,6 +1,6 @@
 import { DescribeSecurityGroupsCommand } from '@aws-sdk/client-ec2';
 import { afterAll, beforeAll, expect } from 'vitest';
-import { probeSsh, sshBannerFrom } from './ssh-probe.js';
+import { probeSsh, readSshBannerFrom } from './ssh-probe.js';
 import { makePlace, type Place } from './place.js';
 import { row } from './row.js';
 import { openTarget, type Target } from './target.js';
@@ -42,12 +42,12 @@ row(
       within(place.groupId),
     ]);
     const { PrivateIpAddress: address } = closed;
-    const greeting = (from: typeof member) => sshBannerFrom({ target, place }, from, address);
+    const greeting = (from: typeof member) => readSshBannerFrom({ target, place }, from, address);
     await eventually('the member can connect', async () =>
       (await greeting(member)) === 'SSH-' ? true : undefined,
     );
     expect(await greeting(stranger)).toBe('');
-    using door = await probeSsh(closed.PublicIpAddress ?? address);
-    expect(door.banner).toBe('');
+    using sshProbe = await probeSsh(closed.PublicIpAddress ?? address);
+    expect(sshProbe.banner).toBe('');
   },
 );

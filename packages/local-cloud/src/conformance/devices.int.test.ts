@@ -8,12 +8,12 @@ import {
 } from '@aws-sdk/client-ec2';
 import { expect } from 'vitest';
 import { byId, disksOf } from './disks.js';
-import { on } from './login.js';
-import { inState, type Place, type RunningInstance } from './place.js';
+import { runOverSsh } from './login.js';
+import { waitForState, type Place, type RunningInstance } from './place.js';
 import { api, row } from './row.js';
 import type { Target } from './target.js';
 import { usePlace } from './use-place.js';
-import { eventually, refusal } from './wait.js';
+import { eventually, catchRefusal } from './wait.js';
 
 let target: Target;
 let place: Place;
@@ -25,7 +25,7 @@ usePlace(97, {
 
 const { volume, volumeIs, attach, attached, available, completed } = disksOf(() => ({ target, place }));
 const inside = ({ InstanceId }: RunningInstance, command: string) =>
-  on(target, place, { instanceId: InstanceId }, command);
+  runOverSsh(target, place, { instanceId: InstanceId }, command);
 
 row(
   'encryption is reported for a volume, its snapshot and a volume created from the snapshot',
@@ -65,11 +65,11 @@ row(
       return doomed === undefined || kept === undefined ? undefined : { doomed, kept };
     });
     await target.ec2.send(new TerminateInstancesCommand({ InstanceIds: [InstanceId] }));
-    await inState(target, InstanceId, 'terminated');
+    await waitForState(target, InstanceId, 'terminated');
     await available(byDevice.kept);
     const asked = new DescribeVolumesCommand({ VolumeIds: [byDevice.doomed] });
     const gone = await eventually(`${byDevice.doomed} is gone`, async () => {
-      const error = await refusal(target.ec2.send(asked));
+      const error = await catchRefusal(target.ec2.send(asked));
       return error === 'no error' ? undefined : error;
     });
     expect(gone).toBe('InvalidVolume.NotFound');
@@ -110,13 +110,13 @@ row(
     await attached(id);
     await inside(instance, `printf kept | sudo tee ${device} >/dev/null; sync`);
     await target.ec2.send(new StopInstancesCommand({ InstanceIds }));
-    await inState(target, instance.InstanceId, 'stopped');
+    await waitForState(target, instance.InstanceId, 'stopped');
     expect((await volumeIs(id, () => true)).Attachments?.[0]).toMatchObject({
       State: 'attached',
       Device: name,
     });
     await target.ec2.send(new StartInstancesCommand({ InstanceIds }));
-    await inState(target, instance.InstanceId, 'running');
+    await waitForState(target, instance.InstanceId, 'running');
     expect(await inside(instance, `sudo head -c 4 ${device}`)).toBe('kept');
     const same = `test -b ${name} && test ${name} -ef ${device}; echo $?`;
     // On Nitro only Amazon Linux's udev rules create the requested device name, so it is checked only locally.

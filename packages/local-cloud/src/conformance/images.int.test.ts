@@ -8,13 +8,13 @@ import {
   type Image,
 } from '@aws-sdk/client-ec2';
 import { expect } from 'vitest';
-import { bootOf, nextBoot } from './boots.js';
-import { on } from './login.js';
-import { inState, type Place, type RunningInstance } from './place.js';
+import { bootOf, waitForNextBoot } from './boots.js';
+import { runOverSsh } from './login.js';
+import { waitForState, type Place, type RunningInstance } from './place.js';
 import { api, row } from './row.js';
 import type { Target } from './target.js';
 import { usePlace } from './use-place.js';
-import { eventually, refusal } from './wait.js';
+import { eventually, catchRefusal } from './wait.js';
 
 let target: Target;
 let place: Place;
@@ -50,7 +50,7 @@ row(
   async () => {
     const name = unique('twice');
     const id = await create(name, source.InstanceId);
-    expect(await refusal(create(name, source.InstanceId))).toBe('InvalidAMIName.Duplicate');
+    expect(await catchRefusal(create(name, source.InstanceId))).toBe('InvalidAMIName.Duplicate');
     await available(id);
   },
 );
@@ -80,11 +80,11 @@ row(
     });
     expect(found.map((i) => i.ImageId)).toEqual([id]);
     const SnapshotId = image.BlockDeviceMappings?.[0]?.Ebs?.SnapshotId ?? '';
-    expect(await refusal(target.ec2.send(new DeleteSnapshotCommand({ SnapshotId })))).toBe(
+    expect(await catchRefusal(target.ec2.send(new DeleteSnapshotCommand({ SnapshotId })))).toBe(
       'InvalidSnapshot.InUse',
     );
     await target.ec2.send(new DeregisterImageCommand({ ImageId: id }));
-    expect(await refusal(target.ec2.send(new DeleteSnapshotCommand({ SnapshotId })))).toBe('no error');
+    expect(await catchRefusal(target.ec2.send(new DeleteSnapshotCommand({ SnapshotId })))).toBe('no error');
   },
 );
 
@@ -92,7 +92,7 @@ row('a deregistered image cannot be launched', { doc: api('DeregisterImage') }, 
   const id = await create(unique('gone'), source.InstanceId);
   await available(id);
   await target.ec2.send(new DeregisterImageCommand({ ImageId: id }));
-  const launch = () => refusal(place.run({ ImageId: id }));
+  const launch = () => catchRefusal(place.run({ ImageId: id }));
   const error = await eventually('the launch is refused', async () => {
     const name = await launch();
     return name === 'no error' ? undefined : name;
@@ -120,7 +120,7 @@ row(
     );
     await available(ImageId);
     const { InstanceId = '' } = await place.run({ ImageId });
-    await inState(target, InstanceId, 'running');
+    await waitForState(target, InstanceId, 'running');
   },
 );
 
@@ -129,20 +129,22 @@ row(
   { doc: 'https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/creating-an-ami-ebs.html', machines: true },
   async () => {
     const instance = await place.runUp();
-    const door = { instanceId: instance.InstanceId };
-    await on(
+    const loginAddress = { instanceId: instance.InstanceId };
+    await runOverSsh(
       target,
       place,
-      door,
+      loginAddress,
       'echo kept | sudo tee /etc/kept; echo secret | sudo tee /etc/deleted; sudo rm /etc/deleted; sync',
     );
     await target.ec2.send(new StopInstancesCommand({ InstanceIds: [instance.InstanceId] }));
-    await inState(target, instance.InstanceId, 'stopped');
+    await waitForState(target, instance.InstanceId, 'stopped');
     const id = await create(unique('from-stopped'), instance.InstanceId);
     await available(id);
     const next = await place.runUp({ ImageId: id });
     const there = { instanceId: next.InstanceId };
-    expect(await on(target, place, there, 'cat /etc/kept; test -e /etc/deleted; echo $?')).toBe('kept\n1\n');
+    expect(await runOverSsh(target, place, there, 'cat /etc/kept; test -e /etc/deleted; echo $?')).toBe(
+      'kept\n1\n',
+    );
   },
 );
 
@@ -151,17 +153,17 @@ row(
   { doc: api('CreateImage'), machines: true },
   async () => {
     const instance = await place.runUp();
-    const door = { instanceId: instance.InstanceId };
+    const loginAddress = { instanceId: instance.InstanceId };
     // Delete one file that came from the source image and one that was created on the instance. Neither may appear in the new image.
     const change =
       'echo kept | sudo tee /etc/kept; echo secret | sudo tee /etc/deleted; sudo rm /etc/deleted /etc/debian_version; sync';
-    await on(target, place, door, change);
+    await runOverSsh(target, place, loginAddress, change);
     const id = await create(unique('from-running-files'), instance.InstanceId);
     await available(id);
     const next = await place.runUp({ ImageId: id });
     const there = { instanceId: next.InstanceId };
-    const look = 'cat /etc/kept; ls /etc/deleted /etc/debian_version 2>/dev/null | wc -l';
-    expect(await on(target, place, there, look)).toBe('kept\n0\n');
+    const observation = 'cat /etc/kept; ls /etc/deleted /etc/debian_version 2>/dev/null | wc -l';
+    expect(await runOverSsh(target, place, there, observation)).toBe('kept\n0\n');
   },
 );
 
@@ -173,6 +175,6 @@ row(
     const machine = { target, place, instanceId: instance.InstanceId };
     const before = await bootOf(machine);
     await available(await create(unique('from-running'), instance.InstanceId));
-    expect(await nextBoot(machine, before)).not.toBe(before);
+    expect(await waitForNextBoot(machine, before)).not.toBe(before);
   },
 );

@@ -8,13 +8,13 @@ import {
   TerminateInstancesCommand,
 } from '@aws-sdk/client-ec2';
 import { expect } from 'vitest';
-import { bootOf, nextBoot } from './boots.js';
-import { on } from './login.js';
-import { inState, type Place } from './place.js';
+import { bootOf, waitForNextBoot } from './boots.js';
+import { runOverSsh } from './login.js';
+import { waitForState, type Place } from './place.js';
 import { api, row } from './row.js';
 import type { Target } from './target.js';
 import { usePlace } from './use-place.js';
-import { eventually, refusal } from './wait.js';
+import { eventually, catchRefusal } from './wait.js';
 
 let target: Target;
 let place: Place;
@@ -25,7 +25,7 @@ usePlace(91, {
 });
 
 row('an unknown image is refused', { doc: api('RunInstances') }, async () => {
-  expect(await refusal(place.run({ ImageId: 'ami-0123456789abcdef0' }))).toBe('InvalidAMIID.NotFound');
+  expect(await catchRefusal(place.run({ ImageId: 'ami-0123456789abcdef0' }))).toBe('InvalidAMIID.NotFound');
 });
 
 row(
@@ -41,7 +41,7 @@ row(
 row('a ClientToken with other parameters is refused', { doc: api('RunInstances') }, async () => {
   const ClientToken = `mismatch-${Date.now()}`;
   await place.run({ ClientToken });
-  expect(await refusal(place.run({ ClientToken, InstanceType: 't3.medium' }))).toBe(
+  expect(await catchRefusal(place.run({ ClientToken, InstanceType: 't3.medium' }))).toBe(
     'IdempotentParameterMismatch',
   );
 });
@@ -52,9 +52,9 @@ row(
   async () => {
     const PrivateIpAddress = place.address(77);
     const { InstanceId } = await place.runUp({ PrivateIpAddress });
-    expect(await refusal(place.run({ PrivateIpAddress }))).toBe('InvalidIPAddress.InUse');
+    expect(await catchRefusal(place.run({ PrivateIpAddress }))).toBe('InvalidIPAddress.InUse');
     await target.ec2.send(new TerminateInstancesCommand({ InstanceIds: [InstanceId] }));
-    await inState(target, InstanceId, 'terminated');
+    await waitForState(target, InstanceId, 'terminated');
     expect((await place.run({ PrivateIpAddress })).PrivateIpAddress).toBe(PrivateIpAddress);
   },
 );
@@ -87,17 +87,17 @@ row(
     const launched = await place.run();
     const InstanceIds = [launched.InstanceId ?? ''];
     expect(launched.State?.Name).toBe('pending');
-    await inState(target, InstanceIds[0] ?? '', 'running');
+    await waitForState(target, InstanceIds[0] ?? '', 'running');
     const stop = await target.ec2.send(new StopInstancesCommand({ InstanceIds }));
     expect(stop.StoppingInstances?.[0]).toMatchObject({
       CurrentState: { Name: 'stopping' },
       PreviousState: { Name: 'running' },
     });
-    const stopped = await inState(target, InstanceIds[0] ?? '', 'stopped');
+    const stopped = await waitForState(target, InstanceIds[0] ?? '', 'stopped');
     expect(stopped.StateReason?.Code).toBe('Client.UserInitiatedShutdown');
     const start = await target.ec2.send(new StartInstancesCommand({ InstanceIds }));
     expect(start.StartingInstances?.[0]?.CurrentState?.Name).toBe('pending');
-    await inState(target, InstanceIds[0] ?? '', 'running');
+    await waitForState(target, InstanceIds[0] ?? '', 'running');
   },
 );
 
@@ -133,7 +133,7 @@ row(
 row('a stopping instance cannot be started', { doc: api('StartInstances'), machines: true }, async () => {
   const { InstanceId } = await place.runUp();
   await target.ec2.send(new StopInstancesCommand({ InstanceIds: [InstanceId] }));
-  expect(await refusal(target.ec2.send(new StartInstancesCommand({ InstanceIds: [InstanceId] })))).toBe(
+  expect(await catchRefusal(target.ec2.send(new StartInstancesCommand({ InstanceIds: [InstanceId] })))).toBe(
     'IncorrectInstanceState',
   );
 });
@@ -144,12 +144,12 @@ row(
   async () => {
     const { InstanceId } = await place.runUp({ DisableApiTermination: true });
     const terminate = () => target.ec2.send(new TerminateInstancesCommand({ InstanceIds: [InstanceId] }));
-    expect(await refusal(terminate())).toBe('OperationNotPermitted');
+    expect(await catchRefusal(terminate())).toBe('OperationNotPermitted');
     await target.ec2.send(
       new ModifyInstanceAttributeCommand({ InstanceId, DisableApiTermination: { Value: false } }),
     );
     await terminate();
-    await inState(target, InstanceId, 'terminated');
+    await waitForState(target, InstanceId, 'terminated');
   },
 );
 
@@ -161,10 +161,10 @@ row(
     const beside = await place.runUp();
     const elsewhere = await place.runUp({ SubnetId: place.otherSubnetId });
     const InstanceIds = [guarded, beside, elsewhere].map(({ InstanceId }) => InstanceId);
-    const terminate = () => refusal(target.ec2.send(new TerminateInstancesCommand({ InstanceIds })));
+    const terminate = () => catchRefusal(target.ec2.send(new TerminateInstancesCommand({ InstanceIds })));
     expect(await terminate()).toBe('OperationNotPermitted');
-    await inState(target, elsewhere.InstanceId, 'terminated');
-    await inState(target, beside.InstanceId, 'running');
+    await waitForState(target, elsewhere.InstanceId, 'terminated');
+    await waitForState(target, beside.InstanceId, 'running');
     await target.ec2.send(
       new ModifyInstanceAttributeCommand({
         InstanceId: guarded.InstanceId,
@@ -181,15 +181,15 @@ row(
   async () => {
     const UserData = Buffer.from('#!/bin/sh\necho made-by-user-data > /var/tmp/mark\n').toString('base64');
     const { InstanceId, PrivateIpAddress } = await place.runUp({ UserData });
-    const door = { instanceId: InstanceId };
+    const loginAddress = { instanceId: InstanceId };
     const mark = await eventually('user data has run', async () => {
-      const text = await on(target, place, door, 'cat /var/tmp/mark 2>/dev/null');
+      const text = await runOverSsh(target, place, loginAddress, 'cat /var/tmp/mark 2>/dev/null');
       return text === '' ? undefined : text;
     });
     expect(mark).toBe('made-by-user-data\n');
     // On AWS the test runner is outside the VPC. Locally it is the VPC's router and can also reach the private address.
-    const inside = target.kind === 'local' ? { ...door, host: PrivateIpAddress } : door;
-    expect(await on(target, place, inside, 'cat /var/tmp/mark')).toBe(mark);
+    const inside = target.kind === 'local' ? { ...loginAddress, host: PrivateIpAddress } : loginAddress;
+    expect(await runOverSsh(target, place, inside, 'cat /var/tmp/mark')).toBe(mark);
   },
 );
 
@@ -199,11 +199,11 @@ row(
   async () => {
     const { InstanceId } = await place.runUp();
     const machine = { target, place, instanceId: InstanceId };
-    await on(target, place, machine, 'echo kept | sudo tee /etc/kept');
+    await runOverSsh(target, place, machine, 'echo kept | sudo tee /etc/kept');
     const before = await bootOf(machine);
     await target.ec2.send(new RebootInstancesCommand({ InstanceIds: [InstanceId] }));
-    await nextBoot(machine, before);
-    expect(await on(target, place, machine, 'cat /etc/kept')).toBe('kept\n');
+    await waitForNextBoot(machine, before);
+    expect(await runOverSsh(target, place, machine, 'cat /etc/kept')).toBe('kept\n');
   },
 );
 
@@ -215,8 +215,8 @@ row(
   },
   async () => {
     const { InstanceId } = await place.runUp();
-    await on(target, place, { instanceId: InstanceId }, 'sudo systemctl poweroff');
-    const stopped = await inState(target, InstanceId, 'stopped');
+    await runOverSsh(target, place, { instanceId: InstanceId }, 'sudo systemctl poweroff');
+    const stopped = await waitForState(target, InstanceId, 'stopped');
     expect(stopped.StateReason?.Code).toBe('Client.InstanceInitiatedShutdown');
   },
 );
@@ -242,7 +242,7 @@ row(
 row('the latest console output needs a Nitro type', { doc: api('GetConsoleOutput') }, async () => {
   const { InstanceId } = await place.runUp({ InstanceType: 't2.small' });
   const asked = target.ec2.send(new GetConsoleOutputCommand({ InstanceId, Latest: true }));
-  expect(await refusal(asked)).toBe('UnsupportedOperation');
+  expect(await catchRefusal(asked)).toBe('UnsupportedOperation');
 });
 
 row(
@@ -250,13 +250,13 @@ row(
   { doc: 'https://docs.aws.amazon.com/ec2/latest/instancetypes/gp.html', machines: true },
   async () => {
     const { InstanceId } = await place.runUp({ InstanceType: 't3.micro' });
-    const door = { instanceId: InstanceId };
+    const loginAddress = { instanceId: InstanceId };
     // The memory is written to, because untouched allocations do not count towards the limit.
     const hold = (mib: number) =>
-      on(
+      runOverSsh(
         target,
         place,
-        door,
+        loginAddress,
         `perl -e '$held = "x" x (${mib} << 20); print "held\\n"' 2>/dev/null || echo refused`,
       );
     expect(await hold(400)).toBe('held\n');
@@ -271,7 +271,7 @@ row(
   async () => {
     const { InstanceId } = await place.runUp({ InstanceType: 't2.small' });
     const spin = 'timeout 2 sh -c "while :; do :; done" & '.repeat(4);
-    const used = await on(
+    const used = await runOverSsh(
       target,
       place,
       { instanceId: InstanceId },

@@ -9,13 +9,13 @@ import {
 import { expect } from 'vitest';
 import { byId, disksOf } from './disks.js';
 import { loginOf } from './ssh-probe.js';
-import { consoleFingerprints, on } from './login.js';
-import { inState, type Place, type RunningInstance } from './place.js';
+import { readConsoleFingerprints, runOverSsh } from './login.js';
+import { waitForState, type Place, type RunningInstance } from './place.js';
 import { rootOf, rootsOf } from './roots.js';
 import { row } from './row.js';
 import type { Target } from './target.js';
 import { usePlace } from './use-place.js';
-import { eventually, refusal } from './wait.js';
+import { eventually, catchRefusal } from './wait.js';
 
 let target: Target;
 let place: Place;
@@ -28,7 +28,8 @@ const fixture = () => ({ target, place });
 const { replace, ended, described, withAnotherRoot, imageOf, snapshotOf, removeWithRoot } = rootsOf(fixture);
 const { volume, attach, attached, available } = disksOf(fixture);
 
-const run = (instance: RunningInstance, command: string) => on(target, place, loginOf(instance), command);
+const run = (instance: RunningInstance, command: string) =>
+  runOverSsh(target, place, loginOf(instance), command);
 
 const guide = 'https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/replace-root.html';
 const ebs = 'https://docs.aws.amazon.com/ebs/latest/userguide';
@@ -39,7 +40,7 @@ row(
   async () => {
     const instance = await place.runUp();
     const { InstanceId } = instance;
-    const fingerprints = await consoleFingerprints(target, InstanceId);
+    const fingerprints = await readConsoleFingerprints(target, InstanceId);
     const identity = 'cat /etc/mine /etc/machine-id';
     await run(instance, 'echo mine | sudo tee /etc/mine; sync');
     const mine = await run(instance, identity);
@@ -53,7 +54,7 @@ row(
       TaskState: 'succeeded',
       SnapshotId,
     });
-    expect(await on(target, place, { ...loginOf(instance), fingerprints }, identity)).toBe(mine);
+    expect(await runOverSsh(target, place, { ...loginOf(instance), fingerprints }, identity)).toBe(mine);
     const after = await eventually('the last image is shown', async () => {
       const now = await described(InstanceId);
       return now?.ImageId === ImageId ? now : undefined;
@@ -110,21 +111,21 @@ row(
     const { InstanceId } = await place.runUp();
     const before = await described(InstanceId);
     const [VolumeId, Device] = [rootOf(before), before?.RootDeviceName ?? ''];
-    expect(await refusal(target.ec2.send(new DetachVolumeCommand({ VolumeId })))).toBe(
+    expect(await catchRefusal(target.ec2.send(new DetachVolumeCommand({ VolumeId })))).toBe(
       'OperationNotPermitted',
     );
     await ended(await replace({ InstanceId }));
     const now = rootOf(await withAnotherRoot(InstanceId, VolumeId));
     await target.ec2.send(new StopInstancesCommand({ InstanceIds: [InstanceId] }));
-    await inState(target, InstanceId, 'stopped');
+    await waitForState(target, InstanceId, 'stopped');
     await target.ec2.send(new DetachVolumeCommand({ VolumeId: now }));
     await available(now);
     const start = new StartInstancesCommand({ InstanceIds: [InstanceId] });
-    expect(await refusal(target.ec2.send(start))).toBe('InvalidParameterValue');
+    expect(await catchRefusal(target.ec2.send(start))).toBe('InvalidParameterValue');
     await target.ec2.send(new AttachVolumeCommand({ VolumeId, InstanceId, Device }));
     await attached(VolumeId);
     await target.ec2.send(start);
-    await inState(target, InstanceId, 'running');
+    await waitForState(target, InstanceId, 'running');
     expect(rootOf(await described(InstanceId))).toBe(VolumeId);
     await target.ec2.send(new DeleteVolumeCommand({ VolumeId: now }));
     await removeWithRoot(InstanceId);

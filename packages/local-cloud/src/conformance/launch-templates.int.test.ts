@@ -8,7 +8,7 @@ import type { Place } from './place.js';
 import { row } from './row.js';
 import type { Target } from './target.js';
 import { usePlace } from './use-place.js';
-import { eventually, refusal } from './wait.js';
+import { eventually, catchRefusal } from './wait.js';
 
 const doc = 'https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/launch-instances-from-launch-template.html';
 let target: Target;
@@ -95,6 +95,6 @@ row(
   { doc, why: 'a pinned version may have been deleted' },
   async () => {
     const launch = place.run({ ...bare, LaunchTemplate: { LaunchTemplateId, Version: '99' } });
-    expect(await refusal(launch)).toBe('InvalidLaunchTemplateId.VersionNotFound');
+    expect(await catchRefusal(launch)).toBe('InvalidLaunchTemplateId.VersionNotFound');
   },
 );

@@ -122,7 +122,7 @@ test("a failed test's resources are tagged, and removed when the target is close
 
 test('a setup that fails halfway is cleaned up too', async () => {
   await using target = await openTarget('memory');
-  // Make the setup fail in `runnerCidrs`, when the VPC, its gateway, its subnets and a security group already exist.
+  // Make the setup fail in `findRunnerCidrs`, when the VPC, its gateway, its subnets and a security group already exist.
   const failing: Target = {
     ...target,
     runnerCidrs: () => Promise.reject(new Error('nobody knows where this runs')),

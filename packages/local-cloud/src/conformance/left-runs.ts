@@ -31,7 +31,7 @@ export async function removeLeftRuns(
     const run = parseRunName(name);
     return run !== undefined && isOver(run);
   };
-  const runs = [...(await madeByRuns(ec2))].filter(([name]) => isLeft(name));
+  const runs = [...(await listResourcesByRun(ec2))].filter(([name]) => isLeft(name));
   for (const [, made] of runs) {
     await addUntagged(ec2, made);
     await removeAll(ec2, made);
@@ -41,7 +41,7 @@ export async function removeLeftRuns(
 }
 
 /** Lists the tagged resources of every run, by run name. */
-async function madeByRuns(client: EC2Client): Promise<ReadonlyMap<string, Made>> {
+async function listResourcesByRun(client: EC2Client): Promise<ReadonlyMap<string, Made>> {
   const runs = new Map<string, Made>();
   const madeBy = (name: string): Made => {
     const made = runs.get(name) ?? nothingMade();
@@ -56,11 +56,11 @@ async function madeByRuns(client: EC2Client): Promise<ReadonlyMap<string, Made>>
       if (kind !== undefined && kind !== 'keyPairs') madeBy(Value)[kind].push(ResourceId);
     }
   }
-  for (const { key, run } of await keyPairsOfRuns(client)) madeBy(run).keyPairs.push(key);
+  for (const { key, run } of await listKeyPairsOfRuns(client)) madeBy(run).keyPairs.push(key);
   return runs;
 }
 
-async function keyPairsOfRuns(
+async function listKeyPairsOfRuns(
   ec2: EC2Client,
 ): Promise<readonly { readonly key: string; readonly run: string }[]> {
   const Filters = [{ Name: 'tag-key', Values: [runKey] }];
@@ -81,13 +81,13 @@ async function addUntagged(ec2: EC2Client, made: Made): Promise<void> {
     made.instances.push(...ids.filter((id) => !made.instances.includes(id)));
   }
   for (const subnet of made.subnets) {
-    const ids = await reservationsIn(ec2, subnet);
+    const ids = await listReservations(ec2, subnet);
     made.reservations.push(...ids.filter((id) => !made.reservations.includes(id)));
   }
 }
 
 /** Lists a subnet's reservations. The subnet may already be deleted, because its tags remain visible for a while. */
-async function reservationsIn(ec2: EC2Client, SubnetId: string): Promise<readonly string[]> {
+async function listReservations(ec2: EC2Client, SubnetId: string): Promise<readonly string[]> {
   try {
     const { SubnetIpv4CidrReservations = [] } = await ec2.send(
       new GetSubnetCidrReservationsCommand({ SubnetId }),

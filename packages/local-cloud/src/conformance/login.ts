@@ -22,9 +22,9 @@ export interface LoginAddress {
 export const firstInterface = "$(ip -o -4 route show default | cut -d' ' -f5 | head -n 1)";
 
 /** The SHA-256 fingerprints of host keys that the instance's own console shows. */
-export async function consoleFingerprints(target: Target, instanceId: string): Promise<string[]> {
+export async function readConsoleFingerprints(target: Target, instanceId: string): Promise<string[]> {
   return eventually(`host key fingerprints of ${instanceId}`, async () => {
-    const { Output } = await consoleOf(target, instanceId);
+    const { Output } = await readConsole(target, instanceId);
     const text = Buffer.from(Output ?? '', 'base64').toString('utf8');
     if (!text.includes('END SSH HOST KEY FINGERPRINTS')) return undefined;
     return [...text.matchAll(/SHA256:([A-Za-z0-9+/]{43})/g)].map((match) => match[1] ?? '');
@@ -32,7 +32,7 @@ export async function consoleFingerprints(target: Target, instanceId: string): P
 }
 
 /** Fetches the latest console output. Non-Nitro types refuse `Latest` and return older buffered output instead. */
-async function consoleOf(target: Target, InstanceId: string): Promise<GetConsoleOutputCommandOutput> {
+async function readConsole(target: Target, InstanceId: string): Promise<GetConsoleOutputCommandOutput> {
   try {
     return await target.ec2.send(new GetConsoleOutputCommand({ InstanceId, Latest: true }));
   } catch (cause) {
@@ -42,15 +42,20 @@ async function consoleOf(target: Target, InstanceId: string): Promise<GetConsole
 }
 
 /** Runs a command over SSH as the image's login user. The host key must match one in the instance's console output. */
-export async function on(target: Target, place: Place, door: LoginAddress, command: string): Promise<string> {
-  const known = door.fingerprints ?? (await consoleFingerprints(target, door.instanceId));
-  return eventually(`ssh to ${door.instanceId}`, async () => {
-    const host = door.host ?? (await addressOf(target, door.instanceId));
+export async function runOverSsh(
+  target: Target,
+  place: Place,
+  loginAddress: LoginAddress,
+  command: string,
+): Promise<string> {
+  const known = loginAddress.fingerprints ?? (await readConsoleFingerprints(target, loginAddress.instanceId));
+  return eventually(`ssh to ${loginAddress.instanceId}`, async () => {
+    const host = loginAddress.host ?? (await findAddress(target, loginAddress.instanceId));
     return host === undefined ? undefined : attempt(place, host, { known, command });
   });
 }
 
-async function addressOf(target: Target, instanceId: string): Promise<string | undefined> {
+async function findAddress(target: Target, instanceId: string): Promise<string | undefined> {
   const answer = await target.ec2.send(new DescribeInstancesCommand({ InstanceIds: [instanceId] }));
   return answer.Reservations?.[0]?.Instances?.[0]?.PublicIpAddress;
 }

@@ -11,7 +11,7 @@ import {
 import { expect } from 'vitest';
 import { removeRole } from './left-runs.js';
 import { rolePath, run } from './ledger.js';
-import { firstInterface, on } from './login.js';
+import { firstInterface, runOverSsh } from './login.js';
 import type { Place, RunningInstance } from './place.js';
 import { row } from './row.js';
 import type { Target } from './target.js';
@@ -52,7 +52,7 @@ usePlace(99, {
   },
 });
 
-const guest = (command: string) => on(target, place, { instanceId: instance.InstanceId }, command);
+const guest = (command: string) => runOverSsh(target, place, { instanceId: instance.InstanceId }, command);
 const token =
   'T=$(curl -sX PUT -H "X-aws-ec2-metadata-token-ttl-seconds: 60" http://169.254.169.254/latest/api/token);';
 const read = (path: string) =>

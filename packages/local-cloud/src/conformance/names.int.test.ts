@@ -1,7 +1,7 @@
 import { DescribeNetworkInterfacesCommand } from '@aws-sdk/client-ec2';
 import { expect } from 'vitest';
 import { loginOf } from './ssh-probe.js';
-import { on } from './login.js';
+import { runOverSsh } from './login.js';
 import type { Place } from './place.js';
 import { row } from './row.js';
 import type { Target } from './target.js';
@@ -34,7 +34,7 @@ row(
     expect(NetworkInterfaces?.map(({ PrivateIpAddress }) => PrivateIpAddress)).toEqual([
       first.PrivateIpAddress,
     ]);
-    const found = await on(
+    const found = await runOverSsh(
       target,
       place,
       loginOf(second),

@@ -51,8 +51,8 @@ export async function makePlace(target: Target, second: number): Promise<Place> 
   const { Vpc } = await ec2.send(new CreateVpcCommand({ CidrBlock: vpcCidr }));
   const vpcId = Vpc?.VpcId ?? '';
   await openToTheInternet(target, vpcId);
-  const subnetId = await publicSubnet(target, { vpcId, cidr: `10.${second}.1.0/24`, zone });
-  const otherSubnetId = await publicSubnet(target, {
+  const subnetId = await createPublicSubnet(target, { vpcId, cidr: `10.${second}.1.0/24`, zone });
+  const otherSubnetId = await createPublicSubnet(target, {
     vpcId,
     cidr: `10.${second}.2.0/24`,
     zone: `${region}b`,
@@ -84,7 +84,7 @@ export async function makePlace(target: Target, second: number): Promise<Place> 
     address: (last) => `10.${second}.1.${last}`,
     runUp: async (more) => {
       const { InstanceId = '', PrivateIpAddress = '' } = await run(more);
-      const up = await inState(target, InstanceId, 'running');
+      const up = await waitForState(target, InstanceId, 'running');
       return { ...up, InstanceId, PrivateIpAddress };
     },
     // Skip cleanup on plain moto: it stops with the test file, and cannot remove what expected failures leave behind.
@@ -118,7 +118,7 @@ interface SubnetPlan {
 }
 
 /** Creates a subnet that assigns public addresses, because the test runner is outside the VPC. */
-async function publicSubnet({ ec2 }: Target, { vpcId, cidr, zone }: SubnetPlan): Promise<string> {
+async function createPublicSubnet({ ec2 }: Target, { vpcId, cidr, zone }: SubnetPlan): Promise<string> {
   const { Subnet } = await ec2.send(
     new CreateSubnetCommand({ VpcId: vpcId, CidrBlock: cidr, AvailabilityZone: zone }),
   );
@@ -152,7 +152,7 @@ async function launch({ ec2, imageId }: Target, more: Partial<RunInstancesComman
 }
 
 /** Waits until Describe shows an instance in a state. */
-export function inState(target: Target, instanceId: string, state: string): Promise<Instance> {
+export function waitForState(target: Target, instanceId: string, state: string): Promise<Instance> {
   return eventually(`${instanceId} ${state}`, async () => {
     const answer = await target.ec2.send(new DescribeInstancesCommand({ InstanceIds: [instanceId] }));
     const instance = answer.Reservations?.[0]?.Instances?.[0];

@@ -32,14 +32,14 @@ export async function removeAll(ec2: EC2Client, made: Made): Promise<void> {
       });
     }
   };
-  const volumes = [...made.volumes, ...(await volumesOf(ec2, made.instances).catch(() => []))];
+  const volumes = [...made.volumes, ...(await listVolumes(ec2, made.instances).catch(() => []))];
   await each(made.instances, (id) => ec2.send(new TerminateInstancesCommand({ InstanceIds: [id] })));
-  await each(made.instances, (id) => terminated(ec2, id));
+  await each(made.instances, (id) => waitForTermination(ec2, id));
   await each(made.images, (ImageId) =>
     ec2.send(new DeregisterImageCommand({ ImageId, DeleteAssociatedSnapshots: true })),
   );
   await each(made.snapshots, (SnapshotId) => ec2.send(new DeleteSnapshotCommand({ SnapshotId })));
-  await each(volumes, (VolumeId) => volumeGone(ec2, VolumeId));
+  await each(volumes, (VolumeId) => deleteVolume(ec2, VolumeId));
   await each(made.launchTemplates, (LaunchTemplateId) =>
     ec2.send(new DeleteLaunchTemplateCommand({ LaunchTemplateId })),
   );
@@ -58,7 +58,7 @@ export async function removeAll(ec2: EC2Client, made: Made): Promise<void> {
   if (errors.length > 0) throw new AggregateError(errors, 'Some test resources could not be removed.');
 }
 
-async function volumesOf(ec2: EC2Client, instanceIds: readonly string[]): Promise<string[]> {
+async function listVolumes(ec2: EC2Client, instanceIds: readonly string[]): Promise<string[]> {
   if (instanceIds.length === 0) return [];
   const { Volumes } = await ec2.send(
     new DescribeVolumesCommand({
@@ -69,7 +69,7 @@ async function volumesOf(ec2: EC2Client, instanceIds: readonly string[]): Promis
 }
 
 /** Waits until an instance is terminated. */
-async function terminated(ec2: EC2Client, InstanceId: string): Promise<void> {
+async function waitForTermination(ec2: EC2Client, InstanceId: string): Promise<void> {
   await eventually(`${InstanceId} terminated`, async () => {
     const { Reservations } = await ec2.send(new DescribeInstancesCommand({ InstanceIds: [InstanceId] }));
     return Reservations?.[0]?.Instances?.[0]?.State?.Name === 'terminated' ? true : undefined;
@@ -77,7 +77,7 @@ async function terminated(ec2: EC2Client, InstanceId: string): Promise<void> {
 }
 
 /** Deletes a volume, retrying while it is still detaching from a terminated instance. */
-async function volumeGone(ec2: EC2Client, VolumeId: string): Promise<void> {
+async function deleteVolume(ec2: EC2Client, VolumeId: string): Promise<void> {
   await eventually(`${VolumeId} deleted`, () =>
     ec2.send(new DeleteVolumeCommand({ VolumeId })).then(
       () => true,

@@ -15,7 +15,7 @@ import type { Place } from './place.js';
 import { api, row } from './row.js';
 import type { Target } from './target.js';
 import { usePlace } from './use-place.js';
-import { eventually, refusal } from './wait.js';
+import { eventually, catchRefusal } from './wait.js';
 
 const errors = 'https://docs.aws.amazon.com/AWSEC2/latest/APIReference/errors-overview.html';
 /** The tolerance added to the measured read lag for 100 ms polling and a busy host (ms). */
@@ -30,9 +30,9 @@ usePlace(96, {
 });
 
 row('a malformed instance id is refused as malformed', { doc: errors }, async () => {
-  expect(await refusal(target.ec2.send(new StartInstancesCommand({ InstanceIds: ['i-nonsense'] })))).toBe(
-    'InvalidInstanceID.Malformed',
-  );
+  expect(
+    await catchRefusal(target.ec2.send(new StartInstancesCommand({ InstanceIds: ['i-nonsense'] }))),
+  ).toBe('InvalidInstanceID.Malformed');
 });
 
 row(
@@ -40,7 +40,7 @@ row(
   { doc: errors, why: 'callers distinguish it from every other error' },
   async () => {
     const asked = target.ec2.send(new TerminateInstancesCommand({ InstanceIds: ['i-0123456789abcdef0'] }));
-    expect(await refusal(asked)).toBe('InvalidInstanceID.NotFound');
+    expect(await catchRefusal(asked)).toBe('InvalidInstanceID.NotFound');
   },
 );
 
@@ -48,14 +48,14 @@ row('an unknown filter is refused', { doc: errors }, async () => {
   const asked = target.ec2.send(
     new DescribeVolumesCommand({ Filters: [{ Name: 'colour', Values: ['red'] }] }),
   );
-  expect(await refusal(asked)).toBe('InvalidParameterValue');
+  expect(await catchRefusal(asked)).toBe('InvalidParameterValue');
 });
 
 row(
   'a dry run of a launch returns DryRunOperation and changes nothing',
   { doc: api('RunInstances'), why: 'preflight checks rely on it' },
   async () => {
-    expect(await refusal(place.run({ DryRun: true }))).toBe('DryRunOperation');
+    expect(await catchRefusal(place.run({ DryRun: true }))).toBe('DryRunOperation');
   },
 );
 
@@ -64,7 +64,7 @@ row(
   { doc: 'https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/user-data.html' },
   async () => {
     const UserData = Buffer.alloc(16 * 1024 + 1, 'x').toString('base64');
-    expect(await refusal(place.run({ UserData }))).toBe('InvalidParameterValue');
+    expect(await catchRefusal(place.run({ UserData }))).toBe('InvalidParameterValue');
   },
 );
 
@@ -76,7 +76,7 @@ row(
     const tag = target.ec2.send(
       new CreateTagsCommand({ Resources: [InstanceId], Tags: [{ Key: 'aws:mine', Value: '' }] }),
     );
-    expect(await refusal(tag)).toBe('InvalidParameterValue');
+    expect(await catchRefusal(tag)).toBe('InvalidParameterValue');
   },
 );
 
@@ -123,7 +123,7 @@ row(
     const waited: number[] = [];
     for (let attempt = 0; attempt < 8; attempt += 1) {
       const { InstanceId = '' } = await place.run();
-      const first = await refusal(
+      const first = await catchRefusal(
         target.ec2.send(new DescribeInstancesCommand({ InstanceIds: [InstanceId] })),
       );
       const started = performance.now();
@@ -145,7 +145,7 @@ row('a subnet or group that an instance uses cannot be deleted', { doc: api('Del
   await place.run();
   const subnet = target.ec2.send(new DeleteSubnetCommand({ SubnetId: place.subnetId }));
   const group = target.ec2.send(new DeleteSecurityGroupCommand({ GroupId: place.groupId }));
-  expect([await refusal(subnet), await refusal(group)]).toEqual([
+  expect([await catchRefusal(subnet), await catchRefusal(group)]).toEqual([
     'DependencyViolation',
     'DependencyViolation',
   ]);

@@ -10,13 +10,13 @@ import {
 } from '@aws-sdk/client-ec2';
 import { expect } from 'vitest';
 import { loginOf } from './ssh-probe.js';
-import { on } from './login.js';
-import { inState, type Place, type RunningInstance } from './place.js';
+import { runOverSsh } from './login.js';
+import { waitForState, type Place, type RunningInstance } from './place.js';
 import { rootOf, rootsOf } from './roots.js';
 import { api, row } from './row.js';
 import type { Target } from './target.js';
 import { usePlace } from './use-place.js';
-import { eventually, refusal } from './wait.js';
+import { eventually, catchRefusal } from './wait.js';
 
 let target: Target;
 let place: Place;
@@ -30,7 +30,8 @@ const { replace, ended, described, withAnotherRoot, imageOf, statusIs, removeWit
   place,
 }));
 
-const run = (instance: RunningInstance, command: string) => on(target, place, loginOf(instance), command);
+const run = (instance: RunningInstance, command: string) =>
+  runOverSsh(target, place, loginOf(instance), command);
 
 const guide = 'https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/replace-root.html';
 
@@ -98,7 +99,7 @@ row(
     expect(rootOf(after)).not.toBe(rootOf(before));
     expect(
       await eventually('the old root is deleted', async () => {
-        const outcome = await refusal(volume(rootOf(before)));
+        const outcome = await catchRefusal(volume(rootOf(before)));
         return outcome === 'no error' ? undefined : outcome;
       }),
     ).toBe('InvalidVolume.NotFound');
@@ -175,10 +176,12 @@ row(
   { doc: api('CreateReplaceRootVolumeTask') },
   async () => {
     const { InstanceId } = await place.runUp();
-    expect(await refusal(replace({ InstanceId, ImageId: 'ami-0123456789abcdef0' }))).toBe(
+    expect(await catchRefusal(replace({ InstanceId, ImageId: 'ami-0123456789abcdef0' }))).toBe(
       'InvalidAMIID.NotFound',
     );
-    expect(await refusal(replace({ InstanceId: 'i-0123456789abcdef0' }))).toBe('InvalidInstanceID.NotFound');
+    expect(await catchRefusal(replace({ InstanceId: 'i-0123456789abcdef0' }))).toBe(
+      'InvalidInstanceID.NotFound',
+    );
     const once = { InstanceId, ImageId: target.imageId, ClientToken: `token-${InstanceId}` };
     const [first, second] = [await replace(once), await replace(once)];
     expect(first?.ReplaceRootVolumeTaskId).toMatch(/^replacevol-[0-9a-f]{17}$/);
@@ -189,7 +192,7 @@ row(
     );
     expect(found.ReplaceRootVolumeTasks).toHaveLength(1);
     await target.ec2.send(new StopInstancesCommand({ InstanceIds: [InstanceId] }));
-    await inState(target, InstanceId, 'stopped');
-    expect(await refusal(replace({ InstanceId }))).toBe('IncorrectInstanceState');
+    await waitForState(target, InstanceId, 'stopped');
+    expect(await catchRefusal(replace({ InstanceId }))).toBe('IncorrectInstanceState');
   },
 );

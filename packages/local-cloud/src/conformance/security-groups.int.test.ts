@@ -12,8 +12,8 @@ import {
   type IpPermission,
 } from '@aws-sdk/client-ec2';
 import { afterAll, beforeAll, expect } from 'vitest';
-import { loginOf, probeSsh, sshBannerFrom } from './ssh-probe.js';
-import { on } from './login.js';
+import { loginOf, probeSsh, readSshBannerFrom } from './ssh-probe.js';
+import { runOverSsh } from './login.js';
 import { makePlace, type Place, type RunningInstance } from './place.js';
 import { api, row } from './row.js';
 import { openTarget, type Target } from './target.js';
@@ -70,12 +70,12 @@ async function proberUp(): Promise<RunningInstance> {
 
 /** Returns the SSH banner that the probing instance receives from this address, or '' if there is none. */
 async function greeting(address: string): Promise<string> {
-  return sshBannerFrom({ target, place }, await proberUp(), address);
+  return readSshBannerFrom({ target, place }, await proberUp(), address);
 }
 
 /** Runs a command on an instance and returns its output, ignoring the exit code. */
 const said = async (machine: RunningInstance, command: string) =>
-  (await on(target, place, loginOf(machine), `${command}; true`)).trim();
+  (await runOverSsh(target, place, loginOf(machine), `${command}; true`)).trim();
 
 /** Waits for the SSH banner, since sshd may still be starting. */
 const greets = (address: string) =>
@@ -202,9 +202,9 @@ row(
     const machine = await inGroup(group);
     const { PrivateIpAddress: other } = await proberUp();
     // The instance cannot connect out, but SSH to it works: security groups are stateful, so replies need no egress rule.
-    expect(await sshBannerFrom({ target, place }, machine, other)).toBe('');
+    expect(await readSshBannerFrom({ target, place }, machine, other)).toBe('');
     await letOut(group, from(`${other}/32`));
-    expect(await sshBannerFrom({ target, place }, machine, other)).toBe('SSH-');
+    expect(await readSshBannerFrom({ target, place }, machine, other)).toBe('SSH-');
   },
 );
 
@@ -216,7 +216,7 @@ row(
     await letOut(group, fromGroup(peers));
     const machine = await inGroup(group);
     const { InstanceId, PrivateIpAddress: other } = await proberUp();
-    const outcome = () => sshBannerFrom({ target, place }, machine, other);
+    const outcome = () => readSshBannerFrom({ target, place }, machine, other);
     expect(await outcome()).toBe('');
     const join = (...Groups: string[]) =>
       target.ec2.send(new ModifyInstanceAttributeCommand({ InstanceId, Groups }));
@@ -284,8 +284,8 @@ row(
     const host = machine.PublicIpAddress ?? machine.PrivateIpAddress;
     const opened = () =>
       eventually(`${host} greets`, async () => {
-        const door = await probeSsh(host);
-        return door.banner === 'SSH-' ? door : undefined;
+        const sshProbe = await probeSsh(host);
+        return sshProbe.banner === 'SSH-' ? sshProbe : undefined;
       });
     using tracked = await opened();
     await revoke(group, ...halves);

@@ -1,6 +1,6 @@
 import { createConnection } from 'node:net';
-import { until } from '../until.js';
-import { on, type LoginAddress } from './login.js';
+import { pollUntil } from '../until.js';
+import { runOverSsh, type LoginAddress } from './login.js';
 import type { Place, RunningInstance } from './place.js';
 import type { Target } from './target.js';
 
@@ -43,13 +43,13 @@ export interface ProbeOrigin {
 }
 
 /** Connects from an instance to port 22 of an address. Returns `SSH-`, or '' if no banner arrives in time. */
-export async function sshBannerFrom(
+export async function readSshBannerFrom(
   { target, place }: ProbeOrigin,
   machine: RunningInstance,
   address: string,
 ): Promise<string> {
   const ask = `timeout 2 bash -c 'exec 3<>/dev/tcp/${address}/22; head -c 4 <&3' 2>/dev/null; true`;
-  return (await on(target, place, loginOf(machine), ask)).trim();
+  return (await runOverSsh(target, place, loginOf(machine), ask)).trim();
 }
 
 /** Returns the address at which the test runner logs in to an instance. */
@@ -59,5 +59,5 @@ export function loginOf({ InstanceId, PublicIpAddress, PrivateIpAddress }: Runni
 
 async function within(happened: () => boolean): Promise<boolean> {
   const seen = (): Promise<true | undefined> => Promise.resolve(happened() || undefined);
-  return (await until(seen, { everyMs: 20, withinMs: silenceMs })) ?? false;
+  return (await pollUntil(seen, { everyMs: 20, withinMs: silenceMs })) ?? false;
 }

@@ -45,16 +45,16 @@ function readKind(given: string): TargetKind {
 export async function openTarget(kind: TargetKind = targetKind): Promise<Target> {
   switch (kind) {
     case 'aws':
-      return aws();
+      return connectToAws();
     case 'moto':
-      return bareMoto();
+      return startBareMoto();
     case 'local':
     case 'memory':
-      return ours(kind);
+      return startLocalCloud(kind);
   }
 }
 
-async function ours(kind: 'local' | 'memory'): Promise<Target> {
+async function startLocalCloud(kind: 'local' | 'memory'): Promise<Target> {
   const cloud = await LocalCloud.start({
     seed: 1,
     ...(kind === 'memory'
@@ -72,11 +72,11 @@ async function ours(kind: 'local' | 'memory'): Promise<Target> {
     imageId: cloud.baseImageId,
     endpoint: cloud.endpoint,
     cloud,
-    [Symbol.asyncDispose]: () => cleared(made.ledger, () => cloud[Symbol.asyncDispose]()),
+    [Symbol.asyncDispose]: () => clearAndClose(made.ledger, () => cloud[Symbol.asyncDispose]()),
   };
 }
 
-async function bareMoto(): Promise<Target> {
+async function startBareMoto(): Promise<Target> {
   const server = await startMoto(`bare${process.pid}`, process.env);
   const endpoint = `http://127.0.0.1:${server.port}`;
   const credentials = { accessKeyId: 'AKIABAREMOTO00000000', secretAccessKey: 'none' };
@@ -96,26 +96,26 @@ async function bareMoto(): Promise<Target> {
  * Connects to the AWS account and region of the environment, without a proxy. `MOULT_IMAGE` selects an image with sshd and the user
  * `admin`; the default is Debian's newest.
  */
-async function aws(): Promise<Target> {
+async function connectToAws(): Promise<Target> {
   const region = process.env['AWS_REGION'] ?? 'us-east-1';
   const made = clients({ region });
-  const imageId = process.env['MOULT_IMAGE'] ?? (await newestDebian(made.ec2));
+  const imageId = process.env['MOULT_IMAGE'] ?? (await findNewestDebian(made.ec2));
   return {
     kind: 'aws',
     ...made,
-    runnerCidrs,
+    runnerCidrs: findRunnerCidrs,
     region,
     imageId,
     endpoint: undefined,
     cloud: undefined,
-    [Symbol.asyncDispose]: () => cleared(made.ledger, () => Promise.resolve()),
+    [Symbol.asyncDispose]: () => clearAndClose(made.ledger, () => Promise.resolve()),
   };
 }
 
 /** Debian's own account: https://wiki.debian.org/Cloud/AmazonEC2Image */
 const debian = '136693071363';
 
-async function newestDebian(ec2: EC2Client): Promise<string> {
+async function findNewestDebian(ec2: EC2Client): Promise<string> {
   const Filters = [{ Name: 'name', Values: ['debian-12-amd64-*'] }];
   const { Images = [] } = await ec2.send(new DescribeImagesCommand({ Owners: [debian], Filters }));
   const [newest] = Images.sort((one, other) =>
@@ -127,7 +127,7 @@ async function newestDebian(ec2: EC2Client): Promise<string> {
 }
 
 /** Removes the tests' resources, then closes the target even if that failed. */
-async function cleared(ledger: Ledger, end: () => Promise<void>): Promise<void> {
+async function clearAndClose(ledger: Ledger, end: () => Promise<void>): Promise<void> {
   try {
     await ledger.clear();
   } finally {
@@ -136,7 +136,7 @@ async function cleared(ledger: Ledger, end: () => Promise<void>): Promise<void> 
 }
 
 /** Returns this host's public address, from `MOULT_RUNNER_CIDR` or checkip.amazonaws.com. */
-async function runnerCidrs(): Promise<readonly string[]> {
+async function findRunnerCidrs(): Promise<readonly string[]> {
   const told = process.env['MOULT_RUNNER_CIDR'];
   if (told !== undefined) return [z.cidrv4().parse(told)];
   const answer = await fetch('https://checkip.amazonaws.com/', { signal: AbortSignal.timeout(10_000) });

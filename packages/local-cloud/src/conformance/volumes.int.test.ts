@@ -11,14 +11,14 @@ import {
 } from '@aws-sdk/client-ec2';
 import { expect } from 'vitest';
 import { untilTrue } from '../machines/testing/until-true.js';
-import { bootOf, nextBoot } from './boots.js';
+import { bootOf, waitForNextBoot } from './boots.js';
 import { byId, disksOf } from './disks.js';
-import { on } from './login.js';
-import { inState, type Place, type RunningInstance } from './place.js';
+import { runOverSsh } from './login.js';
+import { waitForState, type Place, type RunningInstance } from './place.js';
 import { api, row } from './row.js';
 import type { Target } from './target.js';
 import { usePlace } from './use-place.js';
-import { eventually, refusal } from './wait.js';
+import { eventually, catchRefusal } from './wait.js';
 
 let target: Target;
 let place: Place;
@@ -34,14 +34,14 @@ const { volume, volumeIs, attach, detach, attached, available, completed } = dis
   target,
   place,
 }));
-const door = (instance: RunningInstance) => ({
+const loginAddress = (instance: RunningInstance) => ({
   instanceId: instance.InstanceId,
 });
 
 row('an attached volume cannot be attached again', { doc: api('AttachVolume') }, async () => {
   const id = await volume();
   await attach(id, shared.InstanceId, '/dev/sdf');
-  expect(await refusal(attach(id, shared.InstanceId, '/dev/sdg'))).toBe('VolumeInUse');
+  expect(await catchRefusal(attach(id, shared.InstanceId, '/dev/sdg'))).toBe('VolumeInUse');
   await attached(id);
   await detach(id, shared.InstanceId);
   await available(id);
@@ -53,7 +53,7 @@ row(
   async () => {
     const [one, two] = [await volume(), await volume()];
     await attach(one, shared.InstanceId, '/dev/sdh');
-    expect(await refusal(attach(two, shared.InstanceId, '/dev/xvdh'))).toBe('InvalidParameterValue');
+    expect(await catchRefusal(attach(two, shared.InstanceId, '/dev/xvdh'))).toBe('InvalidParameterValue');
     await attached(one);
     await detach(one, shared.InstanceId);
     await available(one);
@@ -65,7 +65,7 @@ row(
   { doc: 'https://docs.aws.amazon.com/ebs/latest/userguide/ebs-attaching-volume.html' },
   async () => {
     const id = await volume({ AvailabilityZone: `${target.region}b` });
-    expect(await refusal(attach(id, shared.InstanceId, '/dev/sdi'))).toBe('InvalidVolume.ZoneMismatch');
+    expect(await catchRefusal(attach(id, shared.InstanceId, '/dev/sdi'))).toBe('InvalidVolume.ZoneMismatch');
   },
 );
 
@@ -76,13 +76,15 @@ row(
     const { InstanceId } = await place.runUp();
     const id = await volume();
     await target.ec2.send(new TerminateInstancesCommand({ InstanceIds: [InstanceId] }));
-    expect(await refusal(attach(id, InstanceId, '/dev/sdf'))).toBe('IncorrectState');
+    expect(await catchRefusal(attach(id, InstanceId, '/dev/sdf'))).toBe('IncorrectState');
   },
 );
 
 row('an unattached volume cannot be detached', { doc: api('DetachVolume') }, async () => {
   const id = await volume();
-  expect(await refusal(target.ec2.send(new DetachVolumeCommand({ VolumeId: id })))).toBe('IncorrectState');
+  expect(await catchRefusal(target.ec2.send(new DetachVolumeCommand({ VolumeId: id })))).toBe(
+    'IncorrectState',
+  );
 });
 
 row(
@@ -95,7 +97,9 @@ row(
     const id = await volume();
     await attach(id, shared.InstanceId, '/dev/sdj');
     await attached(id);
-    expect(await refusal(target.ec2.send(new DeleteVolumeCommand({ VolumeId: id })))).toBe('VolumeInUse');
+    expect(await catchRefusal(target.ec2.send(new DeleteVolumeCommand({ VolumeId: id })))).toBe(
+      'VolumeInUse',
+    );
     await detach(id, shared.InstanceId);
     await available(id);
   },
@@ -108,11 +112,11 @@ row(
     const id = await volume();
     await target.ec2.send(new DeleteVolumeCommand({ VolumeId: id }));
     const gone = await eventually(`${id} is gone`, async () => {
-      const error = await refusal(target.ec2.send(new DescribeVolumesCommand({ VolumeIds: [id] })));
+      const error = await catchRefusal(target.ec2.send(new DescribeVolumesCommand({ VolumeIds: [id] })));
       return error === 'no error' ? undefined : error;
     });
     expect(gone).toBe('InvalidVolume.NotFound');
-    expect(await refusal(target.ec2.send(new DeleteVolumeCommand({ VolumeId: id })))).toBe(
+    expect(await catchRefusal(target.ec2.send(new DeleteVolumeCommand({ VolumeId: id })))).toBe(
       'InvalidVolume.NotFound',
     );
   },
@@ -137,10 +141,10 @@ row(
       }),
     );
     await target.ec2.send(new TerminateInstancesCommand({ InstanceIds: [instance.InstanceId] }));
-    await inState(target, instance.InstanceId, 'terminated');
+    await waitForState(target, instance.InstanceId, 'terminated');
     await available(kept);
     const gone = await eventually('the marked volume is gone', async () => {
-      const error = await refusal(target.ec2.send(new DescribeVolumesCommand({ VolumeIds: [doomed] })));
+      const error = await catchRefusal(target.ec2.send(new DescribeVolumesCommand({ VolumeIds: [doomed] })));
       return error === 'no error' ? undefined : error;
     });
     expect(gone).toBe('InvalidVolume.NotFound');
@@ -154,7 +158,7 @@ row('a volume cannot be smaller than its source snapshot', { doc: api('CreateVol
   const make = target.ec2.send(
     new CreateVolumeCommand({ AvailabilityZone: place.zone, SnapshotId, Size: 1 }),
   );
-  expect(await refusal(make)).toBe('InvalidParameterValue');
+  expect(await catchRefusal(make)).toBe('InvalidParameterValue');
 });
 
 row(
@@ -168,23 +172,26 @@ row(
     await attach(id, first.InstanceId, name);
     await attached(id);
     const write = `sudo mkfs.ext4 -q ${device} && sudo mount ${device} /mnt && head -c 300000 /dev/urandom | sudo tee /mnt/data | sha256sum && sudo umount /mnt`;
-    const written = await on(target, place, door(first), write);
+    const written = await runOverSsh(target, place, loginAddress(first), write);
     expect(written).toMatch(/^[0-9a-f]{64} {2}-\n$/);
     await detach(id, first.InstanceId);
     await available(id);
-    expect(await on(target, place, door(first), `test -e ${device} || test -e ${name}; echo $?`)).toBe('1\n');
+    expect(
+      await runOverSsh(target, place, loginAddress(first), `test -e ${device} || test -e ${name}; echo $?`),
+    ).toBe('1\n');
     await attach(id, second.InstanceId, '/dev/sdf');
     await attached(id);
     const read = `sudo mount ${device} /mnt && sudo sha256sum < /mnt/data; sudo umount /mnt`;
-    expect(await on(target, place, door(second), read)).toBe(written);
+    expect(await runOverSsh(target, place, loginAddress(second), read)).toBe(written);
     const machine = { target, place, instanceId: second.InstanceId };
     const before = await bootOf(machine);
     await target.ec2.send(new RebootInstancesCommand({ InstanceIds: [second.InstanceId] }));
-    await nextBoot(machine, before);
-    expect(await on(target, place, door(second), read)).toBe(written);
+    await waitForNextBoot(machine, before);
+    expect(await runOverSsh(target, place, loginAddress(second), read)).toBe(written);
     const same = `test -b ${name} && test ${name} -ef ${device}; echo $?`;
     // On Nitro only Amazon Linux's udev rules create the requested device name, so it is checked only locally.
-    if (target.kind === 'local') expect(await on(target, place, door(second), same)).toBe('0\n');
+    if (target.kind === 'local')
+      expect(await runOverSsh(target, place, loginAddress(second), same)).toBe('0\n');
   },
 );
 
@@ -197,10 +204,15 @@ row(
     await attach(id, instance.InstanceId, '/dev/sdf');
     await attached(id);
     const device = byId(id);
-    await on(target, place, door(instance), `sudo mkfs.ext4 -q ${device} && sudo mount ${device} /mnt`);
+    await runOverSsh(
+      target,
+      place,
+      loginAddress(instance),
+      `sudo mkfs.ext4 -q ${device} && sudo mount ${device} /mnt`,
+    );
     await detach(id, instance.InstanceId);
     await volumeIs(id, (v) => v.Attachments?.[0]?.State === 'busy');
-    await on(target, place, door(instance), 'sudo umount /mnt');
+    await runOverSsh(target, place, loginAddress(instance), 'sudo umount /mnt');
     await available(id);
   },
 );
@@ -216,13 +228,13 @@ row(
     // Keep writing through the forced detach, so that some data is unsynced even if another process syncs.
     const write = 'i=0; while i=$((i+1)); do echo $i >>/mnt/rest || exit; echo $i >>/var/tmp/written; done';
     const start = `sudo sh -c 'mkfs.ext4 -q ${byId(id)} && mount ${byId(id)} /mnt && echo synced >/mnt/kept && sync -f /mnt; (${write}) </dev/null >/dev/null 2>&1 & echo $! >/var/tmp/writer; ${untilTrue('[ -s /var/tmp/written ]')}'`;
-    await on(target, place, door(first), start);
+    await runOverSsh(target, place, loginAddress(first), start);
     await detach(id, first.InstanceId, true);
     await available(id);
-    const written = await on(
+    const written = await runOverSsh(
       target,
       place,
-      door(first),
+      loginAddress(first),
       'sudo kill $(cat /var/tmp/writer) 2>/dev/null; tail -n 1 /var/tmp/written',
     );
     await attach(id, second.InstanceId, '/dev/sdf');
@@ -230,7 +242,7 @@ row(
     // The last block may be only partly written, so lines that are not numbers are ignored.
     const last = `cat /mnt/rest 2>/dev/null | tr -d '\\000' | grep -E '^[0-9]+$' | tail -n 1`;
     const read = `sudo mount ${byId(id)} /mnt && cat /mnt/kept; ${last}; sudo umount /mnt`;
-    const [kept, reached = ''] = (await on(target, place, door(second), read)).split('\n');
+    const [kept, reached = ''] = (await runOverSsh(target, place, loginAddress(second), read)).split('\n');
     expect(kept).toBe('synced');
     expect(Number(written)).toBeGreaterThan(0);
     expect(Number(reached)).toBeLessThan(Number(written));
@@ -246,7 +258,12 @@ row(
     await attach(id, instance.InstanceId, '/dev/sdf');
     await attached(id);
     const say = (text: string) =>
-      on(target, place, door(instance), `printf ${text} | sudo tee ${byId(id)} >/dev/null; sync`);
+      runOverSsh(
+        target,
+        place,
+        loginAddress(instance),
+        `printf ${text} | sudo tee ${byId(id)} >/dev/null; sync`,
+      );
     await say('before');
     const { SnapshotId = '' } = await target.ec2.send(new CreateSnapshotCommand({ VolumeId: id }));
     await completed(SnapshotId);
@@ -255,7 +272,7 @@ row(
     await attach(copy, instance.InstanceId, '/dev/sdg');
     await attached(copy);
     const read = `sudo head -c 6 ${byId(id)}; sudo head -c 6 ${byId(copy)}`;
-    expect(await on(target, place, door(instance), read)).toBe('AFTER.before');
+    expect(await runOverSsh(target, place, loginAddress(instance), read)).toBe('AFTER.before');
   },
 );
 
@@ -267,9 +284,11 @@ row(
       new CreateSnapshotCommand({ VolumeId: await volume() }),
     );
     await completed(SnapshotId);
-    expect(await refusal(volume({ VolumeInitializationRate: 100 }))).toMatch(/^InvalidParameter/);
+    expect(await catchRefusal(volume({ VolumeInitializationRate: 100 }))).toMatch(/^InvalidParameter/);
     for (const VolumeInitializationRate of [99, 301])
-      expect(await refusal(volume({ SnapshotId, VolumeInitializationRate }))).toMatch(/^InvalidParameter/);
+      expect(await catchRefusal(volume({ SnapshotId, VolumeInitializationRate }))).toMatch(
+        /^InvalidParameter/,
+      );
   },
 );
 

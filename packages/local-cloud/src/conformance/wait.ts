@@ -1,4 +1,4 @@
-import { until } from '../until.js';
+import { pollUntil } from '../until.js';
 
 /** How long a test waits for an asynchronous EC2 operation (ms). */
 const deadlineMs =
@@ -11,7 +11,7 @@ export async function eventually<T>(what: string, ask: () => Promise<T | undefin
     if (!isNotYet(cause)) throw cause;
     last = cause;
   };
-  const answer = await until(() => ask().catch(notYet), { everyMs: 100, withinMs: deadlineMs });
+  const answer = await pollUntil(() => ask().catch(notYet), { everyMs: 100, withinMs: deadlineMs });
   if (answer !== undefined) return answer;
   throw new Error(`${what}: not within ${deadlineMs / 1000} s`, { cause: last });
 }
@@ -21,7 +21,7 @@ function isNotYet(cause: unknown): boolean {
 }
 
 /** Returns the name of the error that a call rejects with, or 'no error'. */
-export async function refusal(call: Promise<unknown>): Promise<string> {
+export async function catchRefusal(call: Promise<unknown>): Promise<string> {
   return call.then(
     () => 'no error',
     (cause: unknown) => (cause instanceof Error ? cause.name : String(cause)),

@@ -1,5 +1,5 @@
 import type { EngineFacts } from '../machines/engine.js';
-import { typedCommand } from '../typed-command.js';
+import { formatCommand } from '../format-command.js';
 import { missing, partly, works, type Finding } from './finding.js';
 
 /** The result of testing whether a container can access its own block devices and no others. */
@@ -32,7 +32,7 @@ export function deviceFilter(filter: DeviceFilter, cgroup: EngineFacts['cgroup']
       return partly(
         check,
         'Not tested: this needs loop devices and a base image, which the first start builds.',
-        `${typedCommand('up', process.env)}, and ${typedCommand('doctor', process.env)} after it`,
+        `${formatCommand('up', process.env)}, and ${formatCommand('doctor', process.env)} after it`,
       );
     case 'container-fails':
       return missing(

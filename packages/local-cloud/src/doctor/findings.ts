@@ -1,7 +1,7 @@
 import { macPerNetwork } from '../machines/container-spec.js';
 import { speaks, type EngineFacts } from '../machines/engine.js';
 import type { Enforcement } from '../machines/traffic-self-test.js';
-import { typedCommand } from '../typed-command.js';
+import { formatCommand } from '../format-command.js';
 import { deviceFilter, slowVolumes, type DeviceFilter } from './device-findings.js';
 import { missing, partly, works, type Finding } from './finding.js';
 import { moto, type MotoFacts } from './moto-finding.js';
@@ -74,7 +74,7 @@ function system({ uid }: HostFacts): Finding {
         'system',
         `Loop devices, routes and namespaces need root, and this is user ${uid ?? 'unknown'}.`,
         // Pass PATH through sudo, because root's own PATH may lack this user's Node.js.
-        `sudo --preserve-env env PATH="$PATH" HOME="$HOME" ${typedCommand('doctor', process.env)}`,
+        `sudo --preserve-env env PATH="$PATH" HOME="$HOME" ${formatCommand('doctor', process.env)}`,
       );
 }
 

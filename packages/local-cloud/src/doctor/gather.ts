@@ -1,11 +1,11 @@
 import { readFile } from 'node:fs/promises';
 import { errorMessage } from '../error-message.js';
 import { baseTag, registryImages } from '../machines/base-recipe.js';
-import { engineFacts, ignoringAbsence, openEngine, type Engine } from '../machines/engine.js';
-import { hostCommand } from '../machines/host-command.js';
+import { readEngineFacts, ignoreAbsence, openEngine, type Engine } from '../machines/engine.js';
+import { runHostCommand } from '../machines/host-command.js';
 import { hasBlockCgroups } from '../machines/speed-limits.js';
 import { probeEnforcement } from '../machines/traffic-self-test.js';
-import { describeSource, presentMoto } from '../moto/find.js';
+import { describeSource, findInstalledMoto } from '../moto/find.js';
 import { serveMoto } from '../moto/process.js';
 import { neededPrograms, usefulPrograms, type HostFacts } from './findings.js';
 import type { MotoFacts } from './moto-finding.js';
@@ -14,8 +14,8 @@ import { tryDevices } from './try-devices.js';
 /** Probes the host's capabilities and removes everything that the probes create. */
 export async function gatherHostFacts(env: NodeJS.ProcessEnv): Promise<HostFacts> {
   const engine = openEngine();
-  const answer = await engineAnswer(engine);
-  const base = await baseSource(engine, answer.kind);
+  const answer = await queryEngine(engine);
+  const base = await findBaseSource(engine, answer.kind);
   const [devices, enforcement, moto, programs, inotify] = await Promise.all([
     tryDevices(engine, base === 'made' ? baseTag({ suite: 'bookworm', kind: 'plain' }) : undefined),
     probeEnforcement(),
@@ -37,9 +37,9 @@ export async function gatherHostFacts(env: NodeJS.ProcessEnv): Promise<HostFacts
   };
 }
 
-async function engineAnswer(engine: Engine): Promise<HostFacts['engine']> {
+async function queryEngine(engine: Engine): Promise<HostFacts['engine']> {
   try {
-    return { kind: 'answers', ...(await engineFacts(engine)) };
+    return { kind: 'answers', ...(await readEngineFacts(engine)) };
   } catch (error) {
     return { kind: 'silent', why: errorMessage(error) };
   }
@@ -49,7 +49,7 @@ async function findPrograms(): Promise<Record<string, boolean>> {
   const names = [...Object.keys(neededPrograms), ...Object.keys(usefulPrograms)];
   const found = await Promise.all(
     names.map((name) =>
-      hostCommand('sh', ['-c', 'command -v "$1"', 'sh', name]).then(
+      runHostCommand('sh', ['-c', 'command -v "$1"', 'sh', name]).then(
         (): [string, boolean] => [name, true],
         (): [string, boolean] => [name, false],
       ),
@@ -60,7 +60,7 @@ async function findPrograms(): Promise<Record<string, boolean>> {
 
 /** Starts moto as a cloud would, because it reports its version only when running. Nothing is downloaded. */
 async function tryMoto(env: NodeJS.ProcessEnv): Promise<MotoFacts> {
-  const found = await presentMoto(env['PATH'] ?? '');
+  const found = await findInstalledMoto(env['PATH'] ?? '');
   if (found === undefined) return { kind: 'absent' };
   const source = describeSource(found);
   try {
@@ -71,11 +71,11 @@ async function tryMoto(env: NodeJS.ProcessEnv): Promise<MotoFacts> {
   }
 }
 
-async function baseSource(engine: Engine, kind: HostFacts['engine']['kind']): Promise<HostFacts['base']> {
+async function findBaseSource(engine: Engine, kind: HostFacts['engine']['kind']): Promise<HostFacts['base']> {
   const has = async (image: string) =>
-    kind === 'answers' && (await ignoringAbsence(engine.getImage(image).inspect())) !== undefined;
+    kind === 'answers' && (await ignoreAbsence(engine.getImage(image).inspect())) !== undefined;
   if (await has(baseTag({ suite: 'bookworm', kind: 'plain' }))) return 'made';
-  const bootstrapper = await hostCommand('mmdebstrap', ['--version']).catch(() => undefined);
+  const bootstrapper = await runHostCommand('mmdebstrap', ['--version']).catch(() => undefined);
   if (bootstrapper !== undefined) return 'mmdebstrap';
   for (const image of registryImages('bookworm')) if (await has(image)) return 'registry-image';
   return 'absent';

@@ -3,15 +3,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type Docker from 'dockerode';
 import { expect, test } from 'vitest';
-import { baseImage } from '../machines/base-image.js';
+import { ensureBaseImage } from '../machines/base-image.js';
 import { openEngine, type Engine } from '../machines/engine.js';
-import { loops } from '../machines/loop.js';
+import { listLoopDevices } from '../machines/loop.js';
 import { label } from '../machines/names.js';
-import { defaultRegistryDir, registered } from '../machines/registry.js';
+import { defaultRegistryDir, listRegisteredClouds } from '../machines/registry.js';
 import { leavings, nothing } from '../machines/testing/leavings.js';
 import { tryDevices } from './try-devices.js';
 
-const { tag } = await baseImage(openEngine(), {
+const { tag } = await ensureBaseImage(openEngine(), {
   suite: 'bookworm',
   kind: 'plain',
   cloudId: `t${process.pid}`,
@@ -28,7 +28,7 @@ function interceptCreation(
 
 test('the trial changes the CPU shares of a running container before it attaches a file, and leaves nothing behind', async () => {
   let cloudId = '';
-  const listAttached = async () => (await loops()).filter(({ file }) => file.includes(cloudId));
+  const listAttached = async () => (await listLoopDevices()).filter(({ file }) => file.includes(cloudId));
   const updates: unknown[] = [];
   const engine = interceptCreation(async (options) => {
     cloudId = options.Labels?.[label.cloud] ?? '';
@@ -45,7 +45,9 @@ test('the trial changes the CPU shares of a running container before it attaches
   const directory = join(tmpdir(), `local-cloud-${cloudId}`);
   await expect.poll(() => leavings([cloudId], directory)).toEqual(nothing);
   expect(existsSync(directory)).toBe(false);
-  expect(await registered(defaultRegistryDir)).not.toContainEqual(expect.objectContaining({ cloudId }));
+  expect(await listRegisteredClouds(defaultRegistryDir)).not.toContainEqual(
+    expect.objectContaining({ cloudId }),
+  );
 });
 
 test.each([

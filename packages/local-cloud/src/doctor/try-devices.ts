@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type Docker from 'dockerode';
 import { errorMessage } from '../error-message.js';
 import { confineContainer } from '../machines/container-spec.js';
-import { engineFacts, type Engine } from '../machines/engine.js';
+import { readEngineFacts, type Engine } from '../machines/engine.js';
 import { runInContainer } from '../machines/exec-inside.js';
 import { bindFreeLoop, unbindLoop } from '../machines/loop.js';
 import { createMinorStore } from '../machines/minors.js';
@@ -82,7 +82,7 @@ async function startContainer(
     Entrypoint: ['sleep', String(lifetimeSeconds)],
     Labels: { [label.cloud]: cloudId },
     HostConfig: {
-      ...confineContainer({ vcpus: 1, memoryMiB: 512 }, { minors, engine: await engineFacts(engine) }),
+      ...confineContainer({ vcpus: 1, memoryMiB: 512 }, { minors, engine: await readEngineFacts(engine) }),
       NetworkMode: 'none',
     },
   });

@@ -2,14 +2,14 @@ import { CreateSubnetCommand, DescribeRegionsCommand, DescribeVpcsCommand } from
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startFaultyCloud, type FaultyCloud } from '../faults/testing/faulty-cloud.js';
 
-let ground: FaultyCloud;
+let fixture: FaultyCloud;
 beforeAll(async () => {
-  ground = await startFaultyCloud();
+  fixture = await startFaultyCloud();
 });
-afterAll(() => ground[Symbol.asyncDispose]());
+afterAll(() => fixture[Symbol.asyncDispose]());
 
 test('a slow call is listed before calls that arrived while it ran', async () => {
-  const { cloud, ec2 } = ground;
+  const { cloud, ec2 } = fixture;
   const since = new Date();
   cloud.faults.add({ kind: 'latency', name: 'slow', operations: ['DescribeVpcs'], ms: 1500 });
   const slow = ec2.send(new DescribeVpcsCommand({}));
@@ -22,7 +22,7 @@ test('a slow call is listed before calls that arrived while it ran', async () =>
 });
 
 test('an empty optional string counts as absent, also in calls forwarded to moto', async () => {
-  const { ec2 } = ground;
+  const { ec2 } = fixture;
   const { Vpcs } = await ec2.send(new DescribeVpcsCommand({}));
   const input = { VpcId: Vpcs?.[0]?.VpcId, CidrBlock: '172.31.128.0/20' };
   const { Subnet } = await ec2.send(
@@ -32,7 +32,7 @@ test('an empty optional string counts as absent, also in calls forwarded to moto
 });
 
 test('objects pass byte for byte, whether buffered or streamed', async () => {
-  const { endpoint, credentials, region } = ground.cloud;
+  const { endpoint, credentials, region } = fixture.cloud;
   const signed = `${credentials.accessKeyId}/20260101/${region}/s3/aws4_request`;
   const headers = { authorization: `AWS4-HMAC-SHA256 Credential=${signed}, SignedHeaders=host, Signature=x` };
   const ask = (path: string, more: RequestInit = {}) =>

@@ -17,7 +17,7 @@ import { forward } from './forward.js';
 import { hideDefaultVpc } from './hide-default-vpc.js';
 import type { KeyRing } from './keys.js';
 import { type LaggingParameters, motoSsm, type SsmAnswer } from './lagging-parameters.js';
-import { holderOf, isGlobal } from './shared-account.js';
+import { findKeyHolder, isGlobal } from './shared-account.js';
 import { nameCall, type NamedCall } from './name-call.js';
 import { redact } from './redact.js';
 import { expiredKey, refuse, unknownKey } from './refuse.js';
@@ -170,7 +170,7 @@ async function recogniseKey(parts: GatewayParts, credential: Credential, json: b
   const { accessKeyId, service } = credential;
   const known = parts.keys.principal(accessKeyId) !== undefined;
   if (known && !parts.keys.isOfAccount(accessKeyId)) return;
-  const holder = parts.account === undefined ? undefined : await holderOf(parts.account, accessKeyId);
+  const holder = parts.account === undefined ? undefined : await findKeyHolder(parts.account, accessKeyId);
   if (holder === undefined) throw unknownKey(service);
   if (holder.kind === 'expired') throw expiredKey(service, json);
   parts.keys.admitOfAccount(accessKeyId, holder.principal);

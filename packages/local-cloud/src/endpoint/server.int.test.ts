@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { Agent, get, type IncomingMessage } from 'node:http';
 import { expect, test } from 'vitest';
-import { listen, patience } from './server.js';
+import { listen, polling } from './server.js';
 
 test('a keep-alive connection survives long polling pauses, and the header timeout does not close it earlier', async () => {
   await using endpoint = await listen(0);
@@ -11,6 +11,6 @@ test('a keep-alive connection survives long polling pauses, and the header timeo
   const [answer] = (await once(asked, 'response')) as [IncomingMessage];
   // The Keep-Alive header reports the server's idle timeout.
   expect(answer.headers['keep-alive']).toBe('timeout=65');
-  expect(patience.headersTimeout).toBeGreaterThan(patience.keepAliveTimeout);
+  expect(polling.headersTimeout).toBeGreaterThan(polling.keepAliveTimeout);
   agent.destroy();
 });

@@ -38,7 +38,7 @@ export interface Endpoint {
  * happened often with Node's default of 5 s, a common polling interval. The header timeout must be the longer one, or it would close idle
  * connections first.
  */
-export const patience: { readonly keepAliveTimeout: number; readonly headersTimeout: number } = {
+export const polling: { readonly keepAliveTimeout: number; readonly headersTimeout: number } = {
   keepAliveTimeout: 65_000,
   headersTimeout: 70_000,
 };
@@ -46,7 +46,7 @@ export const patience: { readonly keepAliveTimeout: number; readonly headersTime
 /** Listens on loopback only, because this API starts containers as root. */
 export async function listen(port: number): Promise<Endpoint> {
   let handler: Handler | undefined;
-  const server = createServer(patience, (incoming, response) => {
+  const server = createServer(polling, (incoming, response) => {
     const url = parseUrl(incoming.url);
     if (handler === undefined || url === undefined) {
       response.writeHead(handler === undefined ? 503 : 400).end();

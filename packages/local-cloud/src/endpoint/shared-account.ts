@@ -12,16 +12,19 @@ export function isGlobal(service: string): boolean {
 type KeyHolder = { readonly kind: 'known'; readonly principal: string } | { readonly kind: 'expired' };
 
 /** Connects to the cloud whose account this cloud will share. Throws if that cloud does not know the key. */
-export async function sharedAccount(of: StartOptions['accountOf']): Promise<SharedAccount | undefined> {
+export async function openSharedAccount(of: StartOptions['accountOf']): Promise<SharedAccount | undefined> {
   if (of === undefined) return undefined;
   const account = { port: Number(new URL(of.endpoint).port), accessKeyId: of.credentials.accessKeyId };
-  const holder = await holderOf(account, account.accessKeyId);
+  const holder = await findKeyHolder(account, account.accessKeyId);
   if (holder?.kind === 'known') return account;
   throw new Error(`The cloud at ${of.endpoint} does not know the key ${account.accessKeyId}.`);
 }
 
 /** Looks up an access key in the cloud that hosts the account's IAM. Returns undefined for an unknown key. */
-export async function holderOf({ port }: SharedAccount, accessKeyId: string): Promise<KeyHolder | undefined> {
+export async function findKeyHolder(
+  { port }: SharedAccount,
+  accessKeyId: string,
+): Promise<KeyHolder | undefined> {
   const scope = `${accessKeyId}/20200101/us-east-1/sts/aws4_request`;
   const answer = await fetch(`http://127.0.0.1:${port}/`, {
     method: 'POST',

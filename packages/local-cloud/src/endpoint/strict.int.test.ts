@@ -24,13 +24,13 @@ import {
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { codeOf, startFaultyCloud, type FaultyCloud } from '../faults/testing/faulty-cloud.js';
 
-let ground: FaultyCloud;
+let fixture: FaultyCloud;
 let ssm: SSMClient;
 beforeAll(async () => {
-  ground = await startFaultyCloud({ strict: true, staleReads: { maxMs: 3000 } });
-  ssm = new SSMClient(ground.client());
+  fixture = await startFaultyCloud({ strict: true, staleReads: { maxMs: 3000 } });
+  ssm = new SSMClient(fixture.client());
 });
-afterAll(() => ground[Symbol.asyncDispose]());
+afterAll(() => fixture[Symbol.asyncDispose]());
 
 const eventually = { timeout: 15_000, interval: 250 };
 const put = (Name: string, Value: string, Overwrite = false) =>
@@ -79,8 +79,8 @@ test('reads of a parameter lag behind its creation, overwriting and deletion, bu
 });
 
 test('filtered listings begin with an empty page', async () => {
-  const { ec2 } = ground;
-  const id = await ground.launch();
+  const { ec2 } = fixture;
+  const id = await fixture.launch();
   await expect
     .poll(() => codeOf(ec2.send(new DescribeInstancesCommand({ InstanceIds: [id] }))), eventually)
     .toBe('done');
@@ -99,20 +99,20 @@ test('filtered listings begin with an empty page', async () => {
 });
 
 test("an instance's own listing has no empty page", async () => {
-  const iam = new IAMClient(ground.client());
+  const iam = new IAMClient(fixture.client());
   const [RoleName, InstanceProfileName] = ['node', 'node'];
   await iam.send(new CreateRoleCommand({ RoleName, AssumeRolePolicyDocument: '{}' }));
   await iam.send(new CreateInstanceProfileCommand({ InstanceProfileName }));
   await iam.send(new AddRoleToInstanceProfileCommand({ RoleName, InstanceProfileName }));
-  const id = await ground.launch({ IamInstanceProfile: { Name: InstanceProfileName } });
-  const { accessKeyId, secretAccessKey } = ground.wiring.credentials(RoleName, id);
-  const ec2 = new EC2Client(ground.client({ accessKeyId, secretAccessKey }));
+  const id = await fixture.launch({ IamInstanceProfile: { Name: InstanceProfileName } });
+  const { accessKeyId, secretAccessKey } = fixture.wiring.credentials(RoleName, id);
+  const ec2 = new EC2Client(fixture.client({ accessKeyId, secretAccessKey }));
   const Filters = [{ Name: 'instance-id', Values: [id] }];
   expect((await ec2.send(new DescribeInstancesCommand({ Filters }))).NextToken).toBeUndefined();
 });
 
 const volume = (settings: Partial<CreateVolumeCommandInput>) =>
-  ground.ec2.send(
+  fixture.ec2.send(
     new CreateVolumeCommand({ AvailabilityZone: 'us-east-1a', VolumeType: 'gp3', ...settings }),
   );
 
@@ -124,22 +124,22 @@ test.each<[Partial<CreateVolumeCommandInput>, Partial<CreateVolumeCommandInput>]
   [{ VolumeType: 'io2', Size: 4, Iops: 4000 }, { Iops: 4001 }],
 ])('a volume may have %j, but not %j', async (most, more) => {
   const { VolumeId } = await volume(most);
-  await ground.cloud.idle();
+  await fixture.cloud.idle();
   const tooHigh = /ratio of [\d.]+ is too high/;
   await expect(volume({ ...most, ...more })).rejects.toThrow(tooHigh);
-  await expect(ground.ec2.send(new ModifyVolumeCommand({ VolumeId, ...more }))).rejects.toThrow(tooHigh);
+  await expect(fixture.ec2.send(new ModifyVolumeCommand({ VolumeId, ...more }))).rejects.toThrow(tooHigh);
   const { Size: VolumeSize, ...rest } = { VolumeType: 'gp3' as const, ...most, ...more };
   await expect(
-    ground.launch({ BlockDeviceMappings: [{ DeviceName: '/dev/xvdf', Ebs: { VolumeSize, ...rest } }] }),
+    fixture.launch({ BlockDeviceMappings: [{ DeviceName: '/dev/xvdf', Ebs: { VolumeSize, ...rest } }] }),
   ).rejects.toThrow(tooHigh);
 });
 
 test('without strict, none of this applies', async () => {
-  ground.cloud.setStrict(false);
-  onTestFinished(() => ground.cloud.setStrict(true));
+  fixture.cloud.setStrict(false);
+  onTestFinished(() => fixture.cloud.setStrict(true));
   await put('/kind/key', 'one');
   expect(await valuesOf('/kind')).toEqual(['one', 'one', 'one']);
   expect(await codeOf(volume({ Size: 1, Iops: 3001 }))).toBe('done');
   const Filters = [{ Name: 'cidr-block', Values: ['10.0.0.0/24'] }];
-  expect((await ground.ec2.send(new DescribeSubnetsCommand({ Filters }))).Subnets).toHaveLength(1);
+  expect((await fixture.ec2.send(new DescribeSubnetsCommand({ Filters }))).Subnets).toHaveLength(1);
 });

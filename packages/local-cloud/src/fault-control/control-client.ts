@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { describeNoClouds, runningClouds, type RunningCloud } from '../running-clouds.js';
+import { describeNoClouds, listRunningClouds, type RunningCloud } from '../running-clouds.js';
 import { controlPath } from './control.js';
 
 /** Selects the running cloud with this id, or the only running cloud. The error lists the available ids. */
@@ -7,7 +7,7 @@ export async function chooseCloud(
   cloudId: string | undefined,
   options: { readonly registryDir?: string } = {},
 ): Promise<RunningCloud> {
-  const clouds = await runningClouds(options);
+  const clouds = await listRunningClouds(options);
   const ids = clouds.map((cloud) => cloud.cloudId).join(', ');
   const [only, ...others] = cloudId === undefined ? clouds : clouds.filter((one) => one.cloudId === cloudId);
   if (only !== undefined && others.length === 0) return only;

@@ -22,7 +22,7 @@ export async function requireEnforced({ traffic }: Keeping): Promise<void> {
  * Applies a rule change and enforces it. Firewalls are updated even if the change is refused, so that a retry cannot report a duplicate
  * rule that no instance enforces.
  */
-export async function inForce<T>(context: Keeping, change: () => Promise<T>): Promise<T> {
+export async function applyAndEnforce<T>(context: Keeping, change: () => Promise<T>): Promise<T> {
   try {
     return await change();
   } finally {

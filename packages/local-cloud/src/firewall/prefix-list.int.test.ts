@@ -50,8 +50,8 @@ async function machineBehind(cloud: LocalCloud, ec2: EC2Client, PrefixListId: st
 }
 
 async function greets(address: string): Promise<boolean> {
-  using door = await probeSsh(address);
-  return door.banner === 'SSH-';
+  using sshProbe = await probeSsh(address);
+  return sshProbe.banner === 'SSH-';
 }
 
 test('a rule that names a prefix list admits an address only while the list contains it', async () => {

@@ -102,7 +102,9 @@ export async function removeEntry(folder: string, imageId: string): Promise<void
 }
 
 /** Lists the partly written entries of processes that have exited. */
-export async function abandoned(folder: string): Promise<{ imageId: string; directory: string }[]> {
+export async function listAbandonedEntries(
+  folder: string,
+): Promise<{ imageId: string; directory: string }[]> {
   const names = await readdir(folder).catch(absent);
   return names.flatMap((name) => {
     const [, imageId = '', pid = ''] = unfinished.exec(name) ?? [];

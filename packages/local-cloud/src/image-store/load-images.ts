@@ -1,7 +1,13 @@
 import { rm } from 'node:fs/promises';
 import { errorMessage } from '../error-message.js';
 import type { Entry } from './entry.js';
-import { abandoned, entryDirectory, readFolder, snapshotFile, type DamagedImage } from './folder.js';
+import {
+  listAbandonedEntries,
+  entryDirectory,
+  readFolder,
+  snapshotFile,
+  type DamagedImage,
+} from './folder.js';
 import type { StoreParts } from './store-images.js';
 
 /** The images that were loaded from a store, and those that are damaged. */
@@ -30,7 +36,7 @@ export async function loadImages(parts: StoreParts): Promise<LoadedImages> {
 
 /** Removes the partial entries of processes that were killed while saving an image. */
 async function clearAbandoned({ folder, host }: StoreParts): Promise<void> {
-  for (const { imageId, directory } of await abandoned(folder)) {
+  for (const { imageId, directory } of await listAbandonedEntries(folder)) {
     // A leftover temporary directory may come from an interrupted save or an interrupted removal. In both cases the image is discarded.
     await host.images.forget(imageId);
     await rm(directory, { recursive: true, force: true });

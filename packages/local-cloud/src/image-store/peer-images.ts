@@ -3,7 +3,7 @@ import type { Context } from '../context.js';
 import { omit } from '../model/omit.js';
 import { defaultAccountId, type Settings } from '../options.js';
 import { ApiError, unsupported } from '../protocol/error.js';
-import { type RunningCloud, runningClouds } from '../running-clouds.js';
+import { type RunningCloud, listRunningClouds } from '../running-clouds.js';
 import { type Entry, parseEntry } from './entry.js';
 
 /** The URL path at which a cloud serves its images to other clouds on this host. */
@@ -55,7 +55,7 @@ export async function offerImage(
 /** Creates the lookup of images in other clouds. A cloud with the same account id but a different root key is unrelated and is skipped. */
 export function peerImages({ registryDir, cloudId, accountId }: Settings): PeerImages {
   return async (region, request) => {
-    const running = await runningClouds({ registryDir });
+    const running = await listRunningClouds({ registryDir });
     const key = running.find((one) => one.cloudId === cloudId)?.credentials.accessKeyId;
     for (const peer of running.filter((one) => one.region === region && one.cloudId !== cloudId)) {
       const { accountId: ownerId = defaultAccountId } = peer;

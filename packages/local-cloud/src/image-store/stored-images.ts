@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { forgetImage, keptImage } from '../machines/kept-images.js';
+import { forgetImage, findKeptImage } from '../machines/kept-images.js';
 import { timestamp } from '../model/clock.js';
 import type { Tags } from '../model/store.js';
 import type { Entry } from './entry.js';
@@ -35,7 +35,7 @@ export async function listStored(folder: string): Promise<readonly StoredImage[]
 
 async function describe({ image, content, tags }: Entry): Promise<StoredImage> {
   const { id: imageId, name, description, createdAt } = image;
-  const kept = await keptImage(imageId);
+  const kept = await findKeptImage(imageId);
   if (kept?.content !== content) {
     return { kind: 'damaged', imageId, reason: 'Its files are missing from the container engine.' };
   }

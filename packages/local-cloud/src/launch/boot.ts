@@ -17,7 +17,7 @@ import { releaseInstance } from '../lifecycle/release.js';
 /** Boots a recorded instance. Its state stays `pending` until the container runs and its volumes are attached, then becomes `running`. */
 export async function boot(context: Context, instance: Instance, hostImageId: string): Promise<void> {
   try {
-    if ((await baseFor(context, instance.id, hostImageId)) === 'not-wanted') {
+    if ((await waitForBaseImage(context, instance.id, hostImageId)) === 'not-wanted') {
       await releaseInstance(context, instance.id);
       return;
     }
@@ -59,7 +59,7 @@ async function bootMachine(context: Context, instance: Instance, hostImageId: st
 const pollIntervalMs = 200;
 
 /** Waits for the instance's base image, which may take minutes to build. Returns early if the instance is terminated. */
-async function baseFor(
+async function waitForBaseImage(
   context: Context,
   instanceId: string,
   hostImageId: string,

@@ -36,7 +36,7 @@ export async function gatherLaunch(context: Context, request: LaunchRequest): Pr
   checkArchitecture(type, image);
   const subnet =
     network.subnetId === undefined
-      ? await context.networks.defaultSubnet(await zoneFor(context, request, type))
+      ? await context.networks.defaultSubnet(await chooseZone(context, request, type))
       : await context.networks.subnet(network.subnetId);
   checkZone(request.Placement?.AvailabilityZone, subnet);
   const offering = { zone: subnet.placement.zone, instanceType: type.name };
@@ -47,7 +47,7 @@ export async function gatherLaunch(context: Context, request: LaunchRequest): Pr
   const [groups, key, profile, reserved, taken] = await Promise.all([
     context.networks.groups(vpcId, { ids: network.groupIds, names: network.groupNames }),
     request.KeyName === undefined ? undefined : context.launches.keyPair(request.KeyName),
-    profileOf(context, request),
+    resolveProfile(context, request),
     context.networks.reservations(subnetId),
     context.networks.interfaceAddresses(subnetId),
   ]);
@@ -137,7 +137,7 @@ function knownType(name: string | undefined): InstanceType {
 }
 
 /** Returns the requested zone or, like EC2, one that offers the instance type. Undefined means that any zone will do. */
-async function zoneFor(
+async function chooseZone(
   { faults, networks }: Context,
   request: LaunchRequest,
   { name }: InstanceType,
@@ -166,7 +166,7 @@ function checkZone(zone: string | undefined, subnet: Subnet): void {
   );
 }
 
-async function profileOf(context: Context, request: LaunchRequest): Promise<ProfileRef | undefined> {
+async function resolveProfile(context: Context, request: LaunchRequest): Promise<ProfileRef | undefined> {
   const asked = request.IamInstanceProfile;
   if (asked?.Arn === undefined && asked?.Name === undefined) return undefined;
   return context.launches.profile({ arn: asked.Arn, name: asked.Name });

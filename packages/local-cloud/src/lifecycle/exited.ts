@@ -8,7 +8,7 @@ import { beginTerminate } from './terminate.js';
  * Handles a guest shutdown or crash. The instance is stopped or terminated, depending on its shutdown behaviour.
  * https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/Using_ChangingInstanceInitiatedShutdownBehavior.html
  */
-export function machineExited(context: Context, instanceId: string): void {
+export function handleMachineExit(context: Context, instanceId: string): void {
   const instance = context.store.instances.get(instanceId);
   // Ignore the container's exit if the instance is still pending (`arrive` handles that) or failed to boot: on EC2 such an instance stays
   // `running`.

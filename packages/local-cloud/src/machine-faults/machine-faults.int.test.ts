@@ -14,12 +14,12 @@ import {
 } from '@aws-sdk/client-iam';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { LocalCloud } from '../cloud.js';
-import { probeSsh, sshBannerFrom } from '../conformance/ssh-probe.js';
-import { on } from '../conformance/login.js';
-import { inState, makePlace, type Place, type RunningInstance } from '../conformance/place.js';
+import { probeSsh, readSshBannerFrom } from '../conformance/ssh-probe.js';
+import { runOverSsh } from '../conformance/login.js';
+import { waitForState, makePlace, type Place, type RunningInstance } from '../conformance/place.js';
 import { openTarget, type Target } from '../conformance/target.js';
 import { eventually } from '../conformance/wait.js';
-import { engineFacts, openEngine } from '../machines/engine.js';
+import { readEngineFacts, openEngine } from '../machines/engine.js';
 import { hasBlockCgroups } from '../machines/speed-limits.js';
 
 let target: Target;
@@ -43,19 +43,19 @@ afterAll(async () => {
 
 /** Whether this host receives an SSH banner from the address. */
 async function greets(address: string): Promise<boolean> {
-  using door = await probeSsh(address);
-  return door.banner === 'SSH-';
+  using sshProbe = await probeSsh(address);
+  return sshProbe.banner === 'SSH-';
 }
 const greeted = async (address: string) => ((await greets(address)) ? true : undefined);
 
 function run(instance: RunningInstance, command: string): Promise<string> {
-  const door = { instanceId: instance.InstanceId, host: instance.PrivateIpAddress };
-  return on(target, place, door, command);
+  const loginAddress = { instanceId: instance.InstanceId, host: instance.PrivateIpAddress };
+  return runOverSsh(target, place, loginAddress, command);
 }
 
 /** Whether one instance receives an SSH banner from another. */
 async function reaches(from: RunningInstance, to: RunningInstance): Promise<boolean> {
-  return (await sshBannerFrom({ target, place }, from, to.PrivateIpAddress)) === 'SSH-';
+  return (await readSshBannerFrom({ target, place }, from, to.PrivateIpAddress)) === 'SSH-';
 }
 
 const party = ({ InstanceId }: RunningInstance) => ({ kind: 'instance', instanceId: InstanceId }) as const;
@@ -191,7 +191,7 @@ test('a slow volume obeys its limits across a reboot until healed, or is refused
     ) / 1000;
   const slow = (limit: object) =>
     cloud.machineFaults.inject({ kind: 'volume-slow', name: 'slow', volumeId, ...limit });
-  const { cgroup } = await engineFacts(openEngine());
+  const { cgroup } = await readEngineFacts(openEngine());
   if (!(await hasBlockCgroups(cgroup))) {
     await expect(slow({ bytesPerSecond: 2 ** 20 })).rejects.toThrow(
       'This kernel has no cgroups for block devices, so volumes cannot be throttled.',
@@ -227,7 +227,7 @@ test('a killed machine stops its instance as a crash does', async () => {
   const { InstanceId } = await place.runUp();
   const { name } = await cloud.machineFaults.inject({ kind: 'kill', instanceId: InstanceId });
   expect(eventsOf(name)).toEqual([`kill ${InstanceId}`]);
-  expect((await inState(target, InstanceId, 'stopped')).StateReason?.Code).toBe(
+  expect((await waitForState(target, InstanceId, 'stopped')).StateReason?.Code).toBe(
     'Client.InstanceInitiatedShutdown',
   );
   await expect(cloud.machineFaults.inject({ kind: 'kill', instanceId: InstanceId })).rejects.toThrow(
@@ -239,13 +239,13 @@ test('a paused machine can be stopped by a forced power-off', async () => {
   const { InstanceId } = await place.runUp();
   await cloud.machineFaults.inject({ kind: 'pause', instanceId: InstanceId });
   await target.ec2.send(new StopInstancesCommand({ InstanceIds: [InstanceId] }));
-  await inState(target, InstanceId, 'stopped');
+  await waitForState(target, InstanceId, 'stopped');
 });
 
 test('the requested number of instances die after reaching running', async () => {
   cloud.faults.add({ kind: 'instance-dies', name: 'dies', count: 1, seconds: 0.3 });
   const { InstanceId } = await place.runUp();
-  expect((await inState(target, InstanceId, 'terminated')).StateReason).toMatchObject({
+  expect((await waitForState(target, InstanceId, 'terminated')).StateReason).toMatchObject({
     Code: 'Server.InternalError',
   });
   await place.runUp();

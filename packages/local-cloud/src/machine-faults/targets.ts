@@ -5,52 +5,52 @@ import { hasZone } from '../model/zone.js';
 import type { MachineFault } from '../faults/machine-fault.js';
 
 /** The part of the context needed to validate a fault's targets. */
-type Ground = Pick<Context, 'region' | 'store'>;
+type TargetContext = Pick<Context, 'region' | 'store'>;
 
 /**
  * Refuses a fault whose target does not exist, since it would be listed as active without any effect. Throws a TypeError for an unknown
  * target, and an Error for a terminated instance.
  */
-export function requireTargets(ground: Ground, fault: MachineFault): void {
+export function requireTargets(context: TargetContext, fault: MachineFault): void {
   switch (fault.kind) {
     case 'kill':
     case 'pause': {
       const ids = typeof fault.instanceId === 'string' ? [fault.instanceId] : fault.instanceId;
-      for (const id of ids) requireInstance(ground, 'instanceId', id);
+      for (const id of ids) requireInstance(context, 'instanceId', id);
       return;
     }
     case 'partition':
-      requireParties(ground, 'between', fault.between);
-      if (fault.and !== 'everybody-else') requireParties(ground, 'and', fault.and);
+      requireParties(context, 'between', fault.between);
+      if (fault.and !== 'everybody-else') requireParties(context, 'and', fault.and);
       return;
     case 'volume-full':
     case 'volume-slow':
-      requireVolume(ground, fault.volumeId);
+      requireVolume(context, fault.volumeId);
   }
 }
 
-function requireParties(ground: Ground, side: 'between' | 'and', parties: readonly Party[]): void {
+function requireParties(context: TargetContext, side: 'between' | 'and', parties: readonly Party[]): void {
   for (const [index, party] of parties.entries()) {
     if (party.kind === 'instance') {
-      const instance = requireInstance(ground, `${side}.${index}.instanceId`, party.instanceId);
+      const instance = requireInstance(context, `${side}.${index}.instanceId`, party.instanceId);
       // A stopped instance is accepted, because the partition applies when it starts.
       if (!holdsResources(instance))
         throw new Error(`${instance.id} cannot be partitioned: ${instance.state}.`);
     }
-    if (party.kind === 'zone' && !hasZone(ground.region, party.zone)) {
-      throw none(`${side}.${index}.zone`, `zone ${party.zone} in ${ground.region}`);
+    if (party.kind === 'zone' && !hasZone(context.region, party.zone)) {
+      throw none(`${side}.${index}.zone`, `zone ${party.zone} in ${context.region}`);
     }
   }
 }
 
-function requireInstance({ store }: Ground, field: string, id: string): Instance {
+function requireInstance({ store }: TargetContext, field: string, id: string): Instance {
   const instance = store.instances.get(id);
   if (instance === undefined) throw none(field, `instance ${id}`);
   return instance;
 }
 
 /** Requires a data volume. A root volume is the container's file system and has no block device to fill or throttle. */
-function requireVolume({ store }: Ground, id: string): void {
+function requireVolume({ store }: TargetContext, id: string): void {
   const volume = store.volumes.get(id);
   if (volume === undefined) throw none('volumeId', `volume ${id}`);
   if (volume.kind === 'root') {

@@ -2,10 +2,10 @@ import { PassThrough } from 'node:stream';
 import { pack } from 'tar-stream';
 import { baseTag, recipeOf, suiteNumber, unfinishedTag, type Base } from './base-recipe.js';
 import { flatten } from './flatten.js';
-import { ignoringAbsence, type Engine } from './engine.js';
+import { ignoreAbsence, type Engine } from './engine.js';
 import { label } from './names.js';
-import { hostAptFiles } from './host-apt.js';
-import { rootFilesystem, type RootFilesystem } from './root-filesystem.js';
+import { readHostAptFiles } from './host-apt.js';
+import { provideRootFilesystem, type RootFilesystem } from './root-filesystem.js';
 import type { GuestFile } from '../guest/guest-files.js';
 
 /** The Docker label that records a base image's origin, so that later clouds can report it. */
@@ -25,22 +25,22 @@ export interface WantedBase extends Base {
 }
 
 /** Returns a Debian base image, building it unless an earlier cloud built it from the same recipe. */
-export async function baseImage(engine: Engine, wanted: WantedBase): Promise<MadeBase> {
+export async function ensureBaseImage(engine: Engine, wanted: WantedBase): Promise<MadeBase> {
   const { cloudId, suite, signal } = wanted;
   const tag = baseTag(wanted);
-  const present = await ignoringAbsence(engine.getImage(tag).inspect());
+  const present = await ignoreAbsence(engine.getImage(tag).inspect());
   if (present)
     return { tag, description: describe(wanted, present.Config.Labels[fromLabel] ?? 'an earlier cloud') };
   const unfinished = unfinishedTag(cloudId, wanted);
   const tell = (phase: string): void =>
     wanted.tell(`building the Debian ${suiteNumber[suite]} base image: ${phase}`);
   try {
-    const root = await rootFilesystem(engine, { ...wanted, tag: unfinished, tell, signal });
+    const root = await provideRootFilesystem(engine, { ...wanted, tag: unfinished, tell, signal });
     tell('finishing it in a container');
-    await finished(engine, { cloudId, tag, root, base: wanted });
+    await finishRootFilesystem(engine, { cloudId, tag, root, base: wanted });
     return { tag, description: describe(wanted, root.from) };
   } finally {
-    await ignoringAbsence(engine.getImage(unfinished).remove() as Promise<unknown>);
+    await ignoreAbsence(engine.getImage(unfinished).remove() as Promise<unknown>);
   }
 }
 
@@ -50,7 +50,7 @@ function describe({ suite, kind }: Base, from: string): string {
 }
 
 /** Runs the final setup script in a container of the root file system, and flattens the result into the base image. */
-async function finished(
+async function finishRootFilesystem(
   engine: Engine,
   wanted: {
     readonly cloudId: string;
@@ -68,7 +68,7 @@ async function finished(
     Labels: { [label.cloud]: cloudId },
   });
   try {
-    await container.putArchive(archiveOf([...files, ...(await hostAptFiles())]), { path: '/' });
+    await container.putArchive(archiveOf([...files, ...(await readHostAptFiles())]), { path: '/' });
     await container.start();
     const { StatusCode } = (await container.wait()) as { StatusCode: number };
     if (StatusCode !== 0) {
@@ -76,7 +76,7 @@ async function finished(
       throw new Error(`The base image could not be finished (exit ${StatusCode}): ${log}`);
     }
     // Stop if another cloud has built the same base image meanwhile, because reusing its tag would leave that image dangling.
-    if (await ignoringAbsence(engine.getImage(tag).inspect())) return;
+    if (await ignoreAbsence(engine.getImage(tag).inspect())) return;
     await flatten(engine, container, tag, { [label.base]: 'finished', [fromLabel]: root.from });
   } finally {
     await container.remove({ force: true, v: true });

@@ -1,4 +1,4 @@
-import { baseImage, type MadeBase } from './base-image.js';
+import { ensureBaseImage, type MadeBase } from './base-image.js';
 import type { Base } from './base-recipe.js';
 import type { Engine } from './engine.js';
 import type { BaseWatch } from './port.js';
@@ -14,7 +14,11 @@ interface Making {
 }
 
 /** Creates a {@link BaseMaking}, so that instances launched together share one build and all receive its progress. */
-export function baseMaking(engine: Engine, cloudId: string, make: typeof baseImage = baseImage): BaseMaking {
+export function baseMaking(
+  engine: Engine,
+  cloudId: string,
+  make: typeof ensureBaseImage = ensureBaseImage,
+): BaseMaking {
   const bases = new Map<string, Making>();
   const begin = (base: Base, signal: AbortSignal | undefined): Making => {
     const listeners = new Set<(phase: string) => void>();

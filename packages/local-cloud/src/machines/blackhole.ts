@@ -1,7 +1,7 @@
 import ipaddr from 'ipaddr.js';
 import { z } from 'zod';
 import { routeMetric } from './names.js';
-import { HostCommandFailed, hostCommand } from './host-command.js';
+import { HostCommandFailed, runHostCommand } from './host-command.js';
 import { HostConflict } from './port.js';
 
 /**
@@ -10,7 +10,7 @@ import { HostConflict } from './port.js';
  * Throws {@link HostConflict} if the route has no effect. It is then still in place.
  */
 export async function addBlackhole(cloudId: string, cidr: string): Promise<void> {
-  await hostCommand('ip', ['route', 'replace', 'blackhole', cidr, 'metric', String(routeMetric(cloudId))]);
+  await runHostCommand('ip', ['route', 'replace', 'blackhole', cidr, 'metric', String(routeMetric(cloudId))]);
   await requireBlackholed(cidr);
 }
 
@@ -18,7 +18,7 @@ export async function addBlackhole(cloudId: string, cidr: string): Promise<void>
 async function requireBlackholed(cidr: string): Promise<void> {
   // A block's last address is never an instance's, so it has no route of its own.
   const address = ipaddr.IPv4.broadcastAddressFromCIDR(cidr).toString();
-  const route = await hostCommand('ip', ['route', 'get', address]).catch((error: unknown) => {
+  const route = await runHostCommand('ip', ['route', 'get', address]).catch((error: unknown) => {
     // The kernel answers EINVAL for a blackhole route.
     if (error instanceof HostCommandFailed && error.stderr.includes('Invalid argument')) return undefined;
     throw error;
@@ -34,7 +34,7 @@ async function requireBlackholed(cidr: string): Promise<void> {
 /** Removes one of the cloud's blackhole routes, if it exists. */
 export async function removeBlackhole(cloudId: string, cidr: string): Promise<void> {
   const args = ['route', 'del', 'blackhole', cidr, 'metric', String(routeMetric(cloudId))];
-  await hostCommand('ip', args).catch((error: unknown) => {
+  await runHostCommand('ip', args).catch((error: unknown) => {
     if (error instanceof HostCommandFailed && error.stderr.includes('No such process')) return;
     throw error;
   });
@@ -43,8 +43,8 @@ export async function removeBlackhole(cloudId: string, cidr: string): Promise<vo
 const routesSchema = z.array(z.object({ dst: z.string(), metric: z.number().optional() }));
 
 /** Lists the destinations of the cloud's blackhole routes, from the kernel's routing table. */
-export async function blackholes(cloudId: string): Promise<string[]> {
-  const json = await hostCommand('ip', ['-4', '-json', 'route', 'show', 'type', 'blackhole']);
+export async function listBlackholes(cloudId: string): Promise<string[]> {
+  const json = await runHostCommand('ip', ['-4', '-json', 'route', 'show', 'type', 'blackhole']);
   const routes = routesSchema.parse(JSON.parse(json || '[]'));
   return routes.filter((route) => route.metric === routeMetric(cloudId)).map((route) => route.dst);
 }

@@ -4,9 +4,9 @@ import { createInterface } from 'node:readline';
 import { recipeOf, type Base } from './base-recipe.js';
 import { childEnvironment } from './child-environment.js';
 import { droppedSuiteError, listArchiveSources } from './debian-archive.js';
-import { ignoringAbsence, type Engine } from './engine.js';
-import { drained } from './engine-progress.js';
-import { HostCommandFailed, hostCommand } from './host-command.js';
+import { ignoreAbsence, type Engine } from './engine.js';
+import { drainProgress } from './engine-progress.js';
+import { HostCommandFailed, runHostCommand } from './host-command.js';
 import { openMemoryTmpdir } from './memory-tmpdir.js';
 
 /** Debian's bootstrap tool, which may not be installed on the host. */
@@ -29,7 +29,7 @@ const shortcuts = [
 
 /** Whether this host can make a root file system without a container registry. */
 export async function canBootstrap(): Promise<boolean> {
-  return hostCommand(bootstrapper, ['--version']).then(
+  return runHostCommand(bootstrapper, ['--version']).then(
     () => true,
     () => false,
   );
@@ -90,11 +90,11 @@ async function bootstrapFrom(engine: Engine, wanted: WantedRoot, sources: readon
     await once(child.stdout, 'readable');
     if (child.stdout.readableLength > 0) {
       const [repo, version] = tag.split(':');
-      await drained(await engine.importImage(child.stdout, { fromSrc: '-', repo, tag: version }));
+      await drainProgress(await engine.importImage(child.stdout, { fromSrc: '-', repo, tag: version }));
     }
     const [exitCode] = await exited;
     if (exitCode === 0) return;
-    await ignoringAbsence(engine.getImage(tag).remove() as Promise<unknown>);
+    await ignoreAbsence(engine.getImage(tag).remove() as Promise<unknown>);
     throw new HostCommandFailed(bootstrapper, { exitCode: exitCode ?? undefined, stderr: errors.trim() });
   } finally {
     signal?.removeEventListener('abort', end);

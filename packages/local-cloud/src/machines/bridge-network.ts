@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { bootFolder } from './boot-folder.js';
 import { contains, type Block } from './cidr.js';
-import { hostCommand } from './host-command.js';
+import { runHostCommand } from './host-command.js';
 import { createMembers } from './members.js';
 import { keepNeighbours } from './neighbour-table.js';
 import { pinPort } from './ports.js';
@@ -36,7 +36,7 @@ export interface BridgeNetwork extends BridgeFacts {
 /** Takes over an existing bridge and disables ARP on it, so that it uses only static neighbour entries. */
 export async function openBridgeNetwork(facts: BridgeFacts, stateDir: string): Promise<BridgeNetwork> {
   const mac = (await readFile(`/sys/class/net/${facts.bridge}/address`, 'utf8')).trim();
-  await hostCommand('ip', ['link', 'set', facts.bridge, 'arp', 'off']);
+  await runHostCommand('ip', ['link', 'set', facts.bridge, 'arp', 'off']);
   const members = createMembers(facts.bridge, {
     router: [facts.gateway, mac],
     keep: (id, lines) => keepNeighbours(bootFolder(stateDir, id), lines),

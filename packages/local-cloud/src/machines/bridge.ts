@@ -1,5 +1,5 @@
 import type { BridgeFacts } from './bridge-network.js';
-import { hasStatus, ignoringAbsence, type Engine } from './engine.js';
+import { hasStatus, ignoreAbsence, type Engine } from './engine.js';
 import { removeRules } from './firewall.js';
 import { label, networkName, ruleComment } from './names.js';
 import { HostConflict } from './port.js';
@@ -30,5 +30,5 @@ export async function createBridge(
 /** Removes a VPC's bridge and its firewall rules, if they exist. */
 export async function removeBridge(engine: Engine, cloudId: string, vpcId: string): Promise<void> {
   await removeRules(ruleComment(cloudId, vpcId));
-  await ignoringAbsence(engine.getNetwork(networkName(cloudId, vpcId)).remove() as Promise<unknown>);
+  await ignoreAbsence(engine.getNetwork(networkName(cloudId, vpcId)).remove() as Promise<unknown>);
 }

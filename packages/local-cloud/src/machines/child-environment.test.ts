@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { afterEach, expect, test, vi } from 'vitest';
 import { findMoto } from '../moto/find.js';
 import { childEnvironment, type ChildProgram } from './child-environment.js';
-import { hostCommand } from './host-command.js';
-import { quickCommand } from './quick-command.js';
+import { runHostCommand } from './host-command.js';
+import { runQuickCommand } from './quick-command.js';
 
 afterEach(() => vi.unstubAllEnvs());
 
@@ -29,8 +29,8 @@ const meantForOthers = [
 const namesIn = (text: string): readonly string[] => text.split('\n').map((line) => line.split('=')[0] ?? '');
 
 test.each([
-  ['a tool of the host', () => hostCommand('env', [])],
-  ['a tool that a shell starts with others', () => quickCommand('env', [])],
+  ['a tool of the host', () => runHostCommand('env', [])],
+  ['a tool that a shell starts with others', () => runQuickCommand('env', [])],
 ])('%s gets PATH and no unrelated variables', async (_, printed) => {
   // If these values were passed on, an unloadable library or an unknown option would crash or disturb the child process.
   for (const name of meantForOthers) vi.stubEnv(name, '/nowhere');
@@ -49,7 +49,7 @@ test("Docker commands use the engine that runs the machines, regardless of the s
     vi.stubEnv('DOCKER_HOST', 'unix:///run/other.sock');
     vi.stubEnv('NODE_OPTIONS', '--inspect');
     expect(await findMoto(folder, { HOME: folder })).toMatchObject({ kind: 'container' });
-    const lines = (await hostCommand('cat', [seen])).split('\n');
+    const lines = (await runHostCommand('cat', [seen])).split('\n');
     expect(lines).toContain('DOCKER_CONTEXT=default');
     expect(lines).toContain('DOCKER_HOST=unix:///run/other.sock');
     expect(namesIn(lines.join('\n'))).not.toContain('NODE_OPTIONS');

@@ -1,6 +1,6 @@
 import { withdraw, withdrawDead } from '../running-clouds.js';
 import { openEngine } from './engine.js';
-import { alive, defaultRegistryDir, registered, unregister } from './registry.js';
+import { isAlive, defaultRegistryDir, listRegisteredClouds, unregister } from './registry.js';
 import { sweep } from './sweep.js';
 
 /** The cleanup result for one cloud. `running` means that its process is alive, so it was kept. */
@@ -21,9 +21,9 @@ export async function cleanup(
   const registryDir = options.registryDir ?? defaultRegistryDir;
   const engine = openEngine();
   const outcome: CleanedCloud[] = [];
-  for (const owner of await registered(registryDir)) {
+  for (const owner of await listRegisteredClouds(registryDir)) {
     const { cloudId, stateDir, pid } = owner;
-    const spared = !options.force && (await alive(owner));
+    const spared = !options.force && (await isAlive(owner));
     if (!spared) {
       await sweep(engine, { cloudId, registryDir, stateDir });
       await withdraw(registryDir, cloudId);

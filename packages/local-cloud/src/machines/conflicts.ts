@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { blockText, overlap, parseBlock, type Block } from './cidr.js';
-import { hostCommand } from './host-command.js';
+import { runHostCommand } from './host-command.js';
 
 /** A CIDR block that the host already routes, with a description for error messages. */
 export interface UsedBlock {
@@ -62,11 +62,11 @@ export function vpcBlock(cidr: string): Block | undefined {
 
 /** Reads the host's routes. */
 export async function readUsedBlocks(ours: number): Promise<UsedBlock[]> {
-  return usedBlocks(await hostCommand('ip', ['-4', '-json', 'route', 'show', 'table', 'all']), ours);
+  return usedBlocks(await runHostCommand('ip', ['-4', '-json', 'route', 'show', 'table', 'all']), ours);
 }
 
 /** Lists the CIDR blocks that this host already routes, which a VPC therefore cannot use. */
-export async function blocksOfThisMachine(): Promise<readonly string[]> {
+export async function listHostBlocks(): Promise<readonly string[]> {
   // The argument is the route metric of a cloud whose routes are skipped. No cloud has -1, so all routes are included.
   return (await readUsedBlocks(-1)).map(({ block }) => blockText(block));
 }

@@ -9,7 +9,7 @@ import { environmentFile, environmentLines } from './environment.js';
 import { deviceUnit, deviceUnitFile, fstabGenerator, fstabGeneratorFile } from './fstab.js';
 import { assignPublicAddress } from './public-assignment.js';
 import { containerFor } from './container-spec.js';
-import { hasStatus, ignoringAbsence } from './engine.js';
+import { hasStatus, ignoreAbsence } from './engine.js';
 import type { HostContext } from './host-context.js';
 import { containerName, label } from './names.js';
 import type { MachineSpec } from './port.js';
@@ -53,8 +53,8 @@ export async function createMachine(host: HostContext, spec: MachineSpec): Promi
 /** Removes a machine with its root file system, addresses and reserved devices. */
 export async function removeMachine(host: HostContext, id: string): Promise<void> {
   const container: Docker.Container = host.engine.getContainer(containerName(host.cloudId, id));
-  const facts = await ignoringAbsence(container.inspect());
-  await ignoringAbsence(container.remove({ force: true, v: true }) as Promise<unknown>);
+  const facts = await ignoreAbsence(container.inspect());
+  await ignoreAbsence(container.remove({ force: true, v: true }) as Promise<unknown>);
   await host.sshRelays.stopped(id);
   const vpcId = facts?.Config.Labels[label.vpc];
   if (vpcId !== undefined) {

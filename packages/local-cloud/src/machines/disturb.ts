@@ -1,4 +1,4 @@
-import { ignoringAbsence, hasStatus } from './engine.js';
+import { ignoreAbsence, hasStatus } from './engine.js';
 import { execInside } from './exec-inside.js';
 import type { HostContext } from './host-context.js';
 import { containerName } from './names.js';
@@ -35,11 +35,11 @@ export function createDisturbances(host: HostContext, whereIs: WhereIs): Disturb
   return {
     // Kill the container directly instead of powering it off, so that the exit is reported as a crash.
     kill: async (id) => {
-      await resumed(container(id));
-      await ignoringConflict(ignoringAbsence(container(id).kill() as Promise<unknown>));
+      await unpauseIfPaused(container(id));
+      await ignoreConflict(ignoreAbsence(container(id).kill() as Promise<unknown>));
     },
-    pause: (id) => ignoringConflict(container(id).pause() as Promise<unknown>),
-    resume: (id) => resumed(container(id)),
+    pause: (id) => ignoreConflict(container(id).pause() as Promise<unknown>),
+    resume: (id) => unpauseIfPaused(container(id)),
     fill: (volumeId) => inMachine(volumeId, fillScript()),
     // The filler files are removed from inside the instance, so a detached volume stays full until it is attached and healed again.
     unfill: (volumeId) => inMachine(volumeId, unfillScript()),
@@ -48,14 +48,14 @@ export function createDisturbances(host: HostContext, whereIs: WhereIs): Disturb
 }
 
 /** Ignores Docker's 409, which means that the container is already in that state or not running. */
-async function ignoringConflict(call: Promise<unknown>): Promise<void> {
+async function ignoreConflict(call: Promise<unknown>): Promise<void> {
   await call.catch((error: unknown) => {
     if (!hasStatus(error, 409)) throw error;
   });
 }
 
 /** Unpauses a container if it is paused, because a paused container cannot be stopped or killed. */
-export async function resumed(container: { unpause(): Promise<unknown> }): Promise<void> {
+export async function unpauseIfPaused(container: { unpause(): Promise<unknown> }): Promise<void> {
   await container.unpause().catch((error: unknown) => {
     // When unpausing, Docker returns 409 or 500 if the container is not paused, and 404 if it is gone.
     if (![404, 409, 500].some((status) => hasStatus(error, status))) throw error;

@@ -48,7 +48,7 @@ export function readEngine(info: EngineInfo, { ApiVersion, Version }: EngineVers
 }
 
 /** Queries the Docker engine's properties. Throws if no engine is reachable. */
-export async function engineFacts(engine: Engine): Promise<EngineFacts> {
+export async function readEngineFacts(engine: Engine): Promise<EngineFacts> {
   const [info, version] = await Promise.all([engine.info() as Promise<EngineInfo>, engine.version()]).catch(
     (error: unknown) => {
       throw new Error('The local cloud needs a rootful Docker Engine, but none is reachable.', {
@@ -67,7 +67,7 @@ export function speaks({ apiVersion }: EngineFacts, wanted: string): boolean {
 }
 
 /** Awaits a Docker call. Returns undefined instead of throwing on 404 (not found) or 304 (already in the requested state). */
-export async function ignoringAbsence<T>(call: Promise<T>): Promise<T | undefined> {
+export async function ignoreAbsence<T>(call: Promise<T>): Promise<T | undefined> {
   try {
     return await call;
   } catch (error) {

@@ -26,11 +26,11 @@ export async function runInContainer(
   command: string[],
 ): Promise<{ readonly exitCode: number | null; readonly output: string }> {
   const exec = await container.exec({ Cmd: command, AttachStdout: true, AttachStderr: true, Tty: true });
-  const text = await textOf(await exec.start({ Tty: true }));
+  const text = await readOutput(await exec.start({ Tty: true }));
   return { exitCode: (await exec.inspect()).ExitCode, output: text.trim() };
 }
 
-async function textOf(output: Duplex): Promise<string> {
+async function readOutput(output: Duplex): Promise<string> {
   let text = '';
   for await (const chunk of output) text = (text + String(chunk)).slice(-10_000);
   return text;

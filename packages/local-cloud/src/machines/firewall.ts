@@ -1,4 +1,4 @@
-import { hostCommand } from './host-command.js';
+import { runHostCommand } from './host-command.js';
 
 /** An iptables rule: its table, chain and match with its target. */
 export interface Rule {
@@ -14,7 +14,7 @@ const lock = ['-w', '10'];
 
 /** Adds an iptables rule with a comment, by which {@link removeRules} finds it later. */
 export async function addRule(rule: Rule, comment: string): Promise<void> {
-  await hostCommand('iptables', [
+  await runHostCommand('iptables', [
     ...lock,
     ...['-t', rule.table, rule.place === 'first' ? '-I' : '-A', rule.chain],
     ...rule.match,
@@ -25,11 +25,11 @@ export async function addRule(rule: Rule, comment: string): Promise<void> {
 /** Removes every iptables rule whose comment begins with `comment` and whose arguments include all of `having`. */
 export async function removeRules(comment: string, having: readonly string[] = []): Promise<void> {
   // One call lists all tables, each of which begins with a line such as `*nat`.
-  const [, ...tables] = (await hostCommand('iptables-save', [])).split(/^\*/m);
+  const [, ...tables] = (await runHostCommand('iptables-save', [])).split(/^\*/m);
   for (const saved of tables) {
     const [table = ''] = saved.split('\n', 1);
     for (const deletion of deletionsFor(saved, comment, having)) {
-      await hostCommand('iptables', [...lock, '-t', table, ...deletion]);
+      await runHostCommand('iptables', [...lock, '-t', table, ...deletion]);
     }
   }
 }

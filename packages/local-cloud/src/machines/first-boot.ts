@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { amiAptSources } from '../guest/apt-sources.js';
 import { bootStageFiles, type GuestFile } from '../guest/guest-files.js';
 import { firstBootFolder } from './boot-script.js';
-import { hostAptFiles } from './host-apt.js';
+import { readHostAptFiles } from './host-apt.js';
 import type { MachineSpec } from './port.js';
 
 /** An empty machine id, which makes systemd generate a new one instead of reusing the image's. */
@@ -21,7 +21,7 @@ export async function stageFirstBootFiles(
   const files = [
     ...(keepsMachineId ? [] : [blankId]),
     ...bootStageFiles(),
-    ...(await hostAptFiles()),
+    ...(await readHostAptFiles()),
     ...(amiSourcesOf === undefined ? [] : amiAptSources(amiSourcesOf)),
   ];
   for (const { path, content, mode } of files) {

@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import { drained } from './engine-progress.js';
+import { drainProgress } from './engine-progress.js';
 import type { Engine } from './engine.js';
 
 /**
@@ -23,5 +23,5 @@ export async function flatten(
     tag: tag.slice(separator + 1),
     changes,
   });
-  await drained(progress);
+  await drainProgress(progress);
 }

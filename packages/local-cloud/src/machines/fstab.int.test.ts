@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestCloud, type TestCloud } from './testing/test-cloud.js';
-import { until } from '../until.js';
+import { pollUntil } from '../until.js';
 
 let cloud: TestCloud;
 beforeAll(async () => {
@@ -34,7 +34,7 @@ async function rebootWith(...lines: readonly string[]): Promise<void> {
 /** Repeats a command on the instance until it prints the wanted output. */
 async function said(script: string, wanted: string): Promise<string> {
   let last = '';
-  await until(async () => ((last = await answer(script)) === wanted ? true : undefined), {
+  await pollUntil(async () => ((last = await answer(script)) === wanted ? true : undefined), {
     everyMs: 100,
     withinMs: 20_000,
   });

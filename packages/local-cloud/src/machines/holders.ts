@@ -8,7 +8,7 @@ export function loopRdev(minor: number): number {
 
 /** Returns why a device is busy; undefined if nothing uses it. */
 export async function useOf(device: string, minor: number): Promise<string | undefined> {
-  if (await claimed(device)) return 'mounted';
+  if (await isClaimed(device)) return 'mounted';
   const pid = await openBy(minor);
   return pid === undefined ? undefined : `open in process ${pid}`;
 }
@@ -17,7 +17,7 @@ export async function useOf(device: string, minor: number): Promise<string | und
  * Whether the device is mounted or otherwise claimed, which makes an exclusive open fail. Scanning mount tables would miss the guest's own
  * mount namespaces.
  */
-async function claimed(device: string): Promise<boolean> {
+async function isClaimed(device: string): Promise<boolean> {
   try {
     const handle = await open(device, constants.O_RDONLY | constants.O_EXCL);
     await handle.close();

@@ -1,5 +1,5 @@
 import type { GuestFile } from '../guest/guest-files.js';
-import { hostCommand } from './host-command.js';
+import { runHostCommand } from './host-command.js';
 
 /** Matches the proxy settings in the host's apt configuration. */
 const proxyKeys = /^Acquire::https?::Proxy(::\S+)? "(?<url>[^"]*)";$/i;
@@ -11,8 +11,8 @@ const loopback = /^https?:\/\/(localhost|127\.|\[::1\])/i;
  * Returns an apt configuration file with the host's proxy settings, if it has any. Instances reach the network through the host, so they
  * need the same proxy. It is read whenever a container is created.
  */
-export async function hostAptFiles(): Promise<GuestFile[]> {
-  const dump = await hostCommand('apt-config', ['dump']).catch(() => '');
+export async function readHostAptFiles(): Promise<GuestFile[]> {
+  const dump = await runHostCommand('apt-config', ['dump']).catch(() => '');
   const content = proxyLines(dump).join('\n');
   return content === ''
     ? []

@@ -29,7 +29,7 @@ const defaultTimeoutMs = 30_000;
  * Runs a program of the host with an argument array (no shell) and returns its stdout.
  * Throws {@link HostCommandFailed} on a non-zero exit, a missing program or after `timeoutMs` milliseconds.
  */
-export async function hostCommand(
+export async function runHostCommand(
   file: string,
   args: readonly string[],
   options: { readonly input?: string; readonly timeoutMs?: number } = {},

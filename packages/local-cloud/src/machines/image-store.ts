@@ -1,7 +1,7 @@
 import { baseMaking } from './base-making.js';
-import { hasStatus, ignoringAbsence, type Engine } from './engine.js';
+import { hasStatus, ignoreAbsence, type Engine } from './engine.js';
 import { flatten } from './flatten.js';
-import { forgetImage, keepImage, keptImage, keptTag } from './kept-images.js';
+import { forgetImage, keepImage, findKeptImage, keptTag } from './kept-images.js';
 import { containerName, imageTag, label } from './names.js';
 import { withOwnEnvironment } from './own-environment.js';
 import type { ImageHost } from './port.js';
@@ -66,12 +66,12 @@ export function createImageStore(engine: Engine, cloudId: string): ImageStore {
       if (adopted.delete(imageId)) return;
       if (tag === imageTag(cloudId, imageId)) {
         // Force removes the tag even while containers use the image, as on EC2. The layers remain until those are removed.
-        await ignoringAbsence(engine.getImage(tag).remove({ force: true }));
+        await ignoreAbsence(engine.getImage(tag).remove({ force: true }));
       }
     },
     keep: async (imageId, name) => (await keepImage(engine, tagOf(tags, imageId), name)).content,
     adopt: async (imageId, { name, content }) => {
-      const kept = await keptImage(name, engine);
+      const kept = await findKeptImage(name, engine);
       if (kept === undefined) throw new Error('Its files are missing from the container engine.');
       if (kept.content !== content) throw new Error('The container engine has other files under its name.');
       // Add this cloud's own tag, so that the image survives if another cloud removes the stored one.

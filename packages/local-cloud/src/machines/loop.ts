@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { errorMessage } from '../error-message.js';
-import { HostCommandFailed, hostCommand } from './host-command.js';
+import { HostCommandFailed, runHostCommand } from './host-command.js';
 
 /** A loop device in use: its device path on the host and its backing file. */
 export interface Loop {
@@ -11,7 +11,7 @@ export interface Loop {
 }
 
 /** Lists the host's loop devices that have a backing file. It reads sysfs, because `losetup` omits devices without a node in /dev. */
-export async function loops(): Promise<Loop[]> {
+export async function listLoopDevices(): Promise<Loop[]> {
   const names = (await readdir('/sys/block')).filter((name) => /^loop\d+$/.test(name));
   const found: Loop[] = [];
   for (const minor of names.map((name) => Number(name.slice('loop'.length))).filter(isLoopBound)) {
@@ -49,7 +49,7 @@ export async function createLoops(minors: readonly number[]): Promise<void> {
  * file, which leaves an unused device.
  */
 async function addKernelDevice(minor: number): Promise<void> {
-  await hostCommand('losetup', [loopDevice(minor), '/dev/null']).catch((cause: unknown) => {
+  await runHostCommand('losetup', [loopDevice(minor), '/dev/null']).catch((cause: unknown) => {
     if (!existsSync(sysfsFolder(minor)))
       throw new Error(`Cannot create ${loopDevice(minor)}: ${errorMessage(cause)}`, { cause });
   });
@@ -58,7 +58,7 @@ async function addKernelDevice(minor: number): Promise<void> {
 /** Creates a missing device node. The kernel does so only on devtmpfs, and a container's /dev is a tmpfs. */
 async function createNode(path: string, type: 'b' | 'c', major: number, minor: number): Promise<void> {
   if (existsSync(path)) return;
-  await hostCommand('mknod', ['-m', '600', path, type, String(major), String(minor)]).catch(
+  await runHostCommand('mknod', ['-m', '600', path, type, String(major), String(minor)]).catch(
     (error: unknown) => {
       // Another cloud may have created the node meanwhile.
       if (!existsSync(path)) throw error;
@@ -77,7 +77,7 @@ export async function bindFreeLoop(minors: readonly number[], file: string): Pro
 /** Attaches a backing file to the given loop device. Returns false if the device is already in use. */
 async function bindLoop(minor: number, file: string): Promise<boolean> {
   try {
-    await hostCommand('losetup', [loopDevice(minor), file]);
+    await runHostCommand('losetup', [loopDevice(minor), file]);
     return true;
   } catch (error) {
     if (error instanceof HostCommandFailed && /busy/i.test(error.stderr)) return false;
@@ -89,7 +89,7 @@ async function bindLoop(minor: number, file: string): Promise<boolean> {
 export async function unbindLoop(minor: number): Promise<void> {
   // A killed cloud's devices outlive a /dev on tmpfs.
   await createNode(loopDevice(minor), 'b', 7, minor);
-  await hostCommand('losetup', ['--detach', loopDevice(minor)]).catch((error: unknown) => {
+  await runHostCommand('losetup', ['--detach', loopDevice(minor)]).catch((error: unknown) => {
     if (error instanceof HostCommandFailed && /No such (device|file)/.test(error.stderr)) return;
     throw error;
   });
@@ -97,7 +97,7 @@ export async function unbindLoop(minor: number): Promise<void> {
 
 /** Resizes a loop device to match its backing file. The kernel notifies the device's users. */
 export async function followSize(minor: number): Promise<void> {
-  await hostCommand('losetup', ['--set-capacity', loopDevice(minor)]);
+  await runHostCommand('losetup', ['--set-capacity', loopDevice(minor)]);
 }
 
 /** Returns the host's device path for a loop minor number. */

@@ -1,6 +1,6 @@
 import type { BridgeNetwork } from './bridge-network.js';
 import { readConsole } from './console.js';
-import { ignoringAbsence } from './engine.js';
+import { ignoreAbsence } from './engine.js';
 import { watchExits } from './exit-events.js';
 import type { HostContext } from './host-context.js';
 import { createMachine, removeMachine } from './create-machine.js';
@@ -32,13 +32,13 @@ export async function createMachineControl(host: HostContext): Promise<MachineCo
     const exit = await power.afterExit(id).catch(() => 'stopped-by-itself' as const);
     if (exit === 'stopped-by-itself') for (const listener of listeners) listener(id);
   };
-  const look = (id: string): void => void inTurn(id, () => died(id)).catch(() => undefined);
+  const observe = (id: string): void => void inTurn(id, () => died(id)).catch(() => undefined);
 
   const events = await watchExits(host.engine, host.cloudId, {
-    onDie: look,
+    onDie: observe,
     onReopen: () =>
-      void stoppedMachines(host)
-        .then((ids) => ids.forEach(look))
+      void listStoppedMachines(host)
+        .then((ids) => ids.forEach(observe))
         .catch(() => undefined),
   });
 
@@ -55,7 +55,7 @@ export async function createMachineControl(host: HostContext): Promise<MachineCo
     changeRoot: (spec, keepAs) => inTurn(spec.instanceId, () => changeRoot(host, power, { spec, keepAs })),
     remove: (id) => inTurn(id, () => removeMachine(host, id)),
     state: async (id) => {
-      const facts = await ignoringAbsence(container(id).inspect());
+      const facts = await ignoreAbsence(container(id).inspect());
       if (facts === undefined) return 'absent';
       return facts.State.Running ? 'running' : 'stopped';
     },
@@ -94,7 +94,7 @@ function addressing(
   };
 }
 
-async function stoppedMachines(host: HostContext): Promise<string[]> {
+async function listStoppedMachines(host: HostContext): Promise<string[]> {
   const filters = { label: [`${label.cloud}=${host.cloudId}`, label.machine], status: ['exited'] };
   const found = await host.engine.listContainers({ all: true, filters });
   return found.flatMap(({ Labels }) => Labels[label.machine] ?? []);

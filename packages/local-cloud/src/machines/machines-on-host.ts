@@ -9,7 +9,7 @@ export interface MachineOnHost {
 }
 
 /** Lists the instances of all clouds on this host by their container labels. Throws if Docker is unreachable. */
-export async function machinesOnHost(): Promise<MachineOnHost[]> {
+export async function listMachinesOnHost(): Promise<MachineOnHost[]> {
   const found = await openEngine().listContainers({ all: true, filters: { label: [label.machine] } });
   return found.map(({ Labels, State }) => ({
     cloudId: Labels[label.cloud] ?? '',

@@ -5,7 +5,7 @@ import ssh2 from 'ssh2';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { containerName } from './names.js';
 import { startTestCloud, type TestCloud } from './testing/test-cloud.js';
-import { until } from '../until.js';
+import { pollUntil } from '../until.js';
 
 let cloud: TestCloud;
 beforeAll(async () => {
@@ -37,7 +37,7 @@ interface Login {
 
 /** Logs in and runs a command. It retries refused connections, because sshd starts after the instance is running. */
 async function login(host: string, username: string, command: string): Promise<Login> {
-  const answer = await until(() => tryLogin(host, username, command), { everyMs: 100, withinMs: 20_000 });
+  const answer = await pollUntil(() => tryLogin(host, username, command), { everyMs: 100, withinMs: 20_000 });
   if (answer === undefined) throw new Error(`no sshd at ${host}`);
   return answer;
 }
@@ -92,7 +92,7 @@ function keysOn(console: string): string[] {
 
 /** Waits for a line on a machine's console. */
 async function consoleHas(instanceId: string, text: string): Promise<string> {
-  const seen = await until(
+  const seen = await pollUntil(
     async () => {
       const now = await cloud.host.machines.console(instanceId);
       return now.includes(text) ? now : undefined;
@@ -168,7 +168,7 @@ test('a guest shutdown is reported once, but a guest reboot and a requested stop
   await cloud.launch('i-e', 15);
   await cloud.settled('i-e');
   await cloud.run('i-e', 'touch /run/this-boot; systemctl reboot');
-  const rebooted = await until(
+  const rebooted = await pollUntil(
     async () =>
       (await cloud.run('i-e', '[ ! -e /run/this-boot ] && systemctl is-system-running')).output === 'running'
         ? true
@@ -181,7 +181,7 @@ test('a guest shutdown is reported once, but a guest reboot and a requested stop
   await cloud.settled('i-e');
   expect(told).toEqual([]);
   await cloud.run('i-e', 'systemctl poweroff');
-  await until(() => Promise.resolve(told[0]), { everyMs: 50, withinMs: 20_000 });
+  await pollUntil(() => Promise.resolve(told[0]), { everyMs: 50, withinMs: 20_000 });
   await sleep(300);
   expect(told).toEqual(['i-e']);
   expect(await cloud.host.machines.state('i-e')).toBe('stopped');

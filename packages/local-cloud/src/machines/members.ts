@@ -1,7 +1,7 @@
-import { inNamespace } from './namespace.js';
+import { runInNamespace } from './namespace.js';
 import { neighbourLines, viewOf, type Holders } from './neighbours.js';
 import type { Port } from './ports.js';
-import { quickCommand } from './quick-command.js';
+import { runQuickCommand } from './quick-command.js';
 
 /** The containers on one bridge, and the static neighbour tables derived from their addresses. */
 export interface Members {
@@ -38,7 +38,7 @@ export function createMembers(bridge: string, telling: Telling): Members {
   const of = (id: string): Member => members.get(id) ?? nobody;
   const tellHost = async (all: Holders): Promise<void> => {
     const lines = neighbourLines(hostKnows, all, bridge);
-    if (lines.length > 0) await quickCommand('ip', ['-force', '-batch', '-'], lines.join('\n'));
+    if (lines.length > 0) await runQuickCommand('ip', ['-force', '-batch', '-'], lines.join('\n'));
     hostKnows = all;
   };
   return {
@@ -91,7 +91,7 @@ async function informed(
   const input = lines.join('\n');
   // Updating the neighbour table can fail if the instance changed it or is shutting down, which must not affect other containers. The table
   // is then treated as unknown, and fully rewritten next time.
-  const written = await inNamespace(pid, ['ip', '-force', '-batch', '-'], input).then(
+  const written = await runInNamespace(pid, ['ip', '-force', '-batch', '-'], input).then(
     () => wanted,
     () => new Map<string, string>(),
   );

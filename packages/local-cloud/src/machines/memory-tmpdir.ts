@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { hostCommand } from './host-command.js';
+import { runHostCommand } from './host-command.js';
 
 /** A temporary folder for one command, which disposal removes. */
 export interface MemoryTmpdir extends AsyncDisposable {
@@ -21,7 +21,7 @@ export async function openMemoryTmpdir(
 ): Promise<MemoryTmpdir> {
   const folder = await mkdtemp(join(tmpdir(), 'local-cloud-tmp-'));
   const mounting = ['--mount', 'sh', '-c', 'mount -t tmpfs tmpfs "$0" && exec "$@"', folder];
-  const canMount = await hostCommand('unshare', [...mounting, 'true']).then(
+  const canMount = await runHostCommand('unshare', [...mounting, 'true']).then(
     () => true,
     () => false,
   );

@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
-import { hostCommand } from './host-command.js';
+import { runHostCommand } from './host-command.js';
 import { isLoopBound, loopDevice, unbindLoop } from './loop.js';
 import { createMinorStore, minorsOf } from './minors.js';
 import { register } from './registry.js';
@@ -25,7 +25,7 @@ beforeEach(async () => {
   const remove =
     'open my $control, "<", "/dev/loop-control" or die $!; ioctl $control, 0x4C81, 0 + $_ for @ARGV';
   await expect
-    .poll(() => hostCommand('perl', ['-e', remove, ...minors.map(String)]).then(listExisting))
+    .poll(() => runHostCommand('perl', ['-e', remove, ...minors.map(String)]).then(listExisting))
     .toEqual([]);
 });
 afterEach(() => rm(registry, { recursive: true }));
@@ -35,7 +35,7 @@ async function attachFile(folder: string): Promise<void> {
   const minor = Math.max(...minors);
   await mkdir(folder, { recursive: true });
   await writeFile(join(folder, 'file'), Buffer.alloc(4096));
-  await hostCommand('losetup', [loopDevice(minor), join(folder, 'file')]);
+  await runHostCommand('losetup', [loopDevice(minor), join(folder, 'file')]);
   onTestFinished(() => unbindLoop(minor));
 }
 

@@ -71,14 +71,14 @@ export function createMinorStore(registryDir: string, cloudId: string): MinorSto
     },
     releaseAll: async () => {
       mine.clear();
-      for (const block of await blocksOf(registryDir, cloudId))
+      for (const block of await readReservedBlocks(registryDir, cloudId))
         await rm(join(directory, String(block)), { force: true });
     },
   };
 }
 
 /** Reads a cloud's reserved blocks from the registry, so that a dead cloud can be cleaned up. */
-async function blocksOf(registryDir: string, cloudId: string): Promise<number[]> {
+async function readReservedBlocks(registryDir: string, cloudId: string): Promise<number[]> {
   const directory = join(registryDir, 'minors');
   const names = await readdir(directory).catch(() => []);
   const owners = await Promise.all(

@@ -48,7 +48,7 @@ export function createNetworks(
     const facts = { vpcId, cidr, block, bridge: bridgeName(cloudId, vpcId), gateway: firstAddress(block) };
     const removeNarrower = lingering.takeOver(cidr);
     try {
-      live.set(vpcId, await opened(host, facts, services));
+      live.set(vpcId, await openBridge(host, facts, services));
     } finally {
       // Remove the blackhole routes of earlier, smaller VPCs only now that this VPC has its own, so that their traffic can never leave the
       // host.
@@ -83,7 +83,7 @@ export function createNetworks(
 }
 
 /** Creates a bridge with its blackhole route and services, and rolls everything back on failure. */
-async function opened(
+async function openBridge(
   { cloudId, engine, stateDir }: Pick<HostContext, 'cloudId' | 'engine' | 'stateDir'>,
   facts: BridgeFacts,
   services: readonly BridgeService[],
@@ -92,7 +92,7 @@ async function opened(
     await addBlackhole(cloudId, facts.cidr);
     await createBridge(engine, cloudId, facts);
     const network = await openBridgeNetwork(facts, stateDir);
-    return { network, services: await started(network, services) };
+    return { network, services: await startServices(network, services) };
   } catch (error) {
     await removeBridge(engine, cloudId, facts.vpcId);
     await removeBlackhole(cloudId, facts.cidr);
@@ -101,7 +101,7 @@ async function opened(
 }
 
 /** Starts all services, and stops the started ones if any fails. */
-async function started(
+async function startServices(
   network: BridgeNetwork,
   services: readonly BridgeService[],
 ): Promise<readonly AsyncDisposable[]> {

@@ -3,13 +3,13 @@ import { createServer } from 'node:http';
 import { createConnection, type AddressInfo } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { blocksOfThisMachine } from './conflicts.js';
-import { HostCommandFailed, hostCommand } from './host-command.js';
+import { listHostBlocks } from './conflicts.js';
+import { HostCommandFailed, runHostCommand } from './host-command.js';
 import { HostConflict } from './port.js';
 import { startTestCloud, type TestCloud } from './testing/test-cloud.js';
 import { untilListening } from './testing/until-listening.js';
 import { closedTraffic, openTraffic } from './traffic-policy.js';
-import { until } from '../until.js';
+import { pollUntil } from '../until.js';
 
 let cloud: TestCloud;
 const endpoint = createServer((_, response) => response.end('endpoint'));
@@ -73,7 +73,7 @@ function seenFromHost(address: string): Promise<string> {
 
 /** Returns the output of `ip route get` for an address: the host's route, or the error if there is none. */
 async function routeTo(address: string): Promise<{ readonly stdout: string; readonly stderr: string }> {
-  return hostCommand('ip', ['route', 'get', address]).then(
+  return runHostCommand('ip', ['route', 'get', address]).then(
     (stdout) => ({ stdout, stderr: '' }),
     (error: unknown) => {
       if (!(error instanceof HostCommandFailed)) throw error;
@@ -110,7 +110,7 @@ test('two machines swap an address, and a third one and the host reach the new h
     const start = Date.now();
     await addresses(to, own[1], 50);
     await addresses(from, own[0]);
-    const at = await until(() => seenAt('i-c', to), { everyMs: 50, withinMs: 20_000 });
+    const at = await pollUntil(() => seenAt('i-c', to), { everyMs: 50, withinMs: 20_000 });
     const reached = at === undefined ? Infinity : at - start;
     console.log(`address ${from} -> ${to}: reached by a third machine after ${reached} ms`);
     expect(reached).toBeLessThan(1_000);
@@ -172,7 +172,9 @@ test('a public address answers from the host and from machines, and is refused o
 });
 
 test('a CIDR that the host already uses is refused by name', async () => {
-  const [route] = JSON.parse(await hostCommand('ip', ['-4', '-json', 'route', 'show', 'dev', 'docker0'])) as {
+  const [route] = JSON.parse(
+    await runHostCommand('ip', ['-4', '-json', 'route', 'show', 'dev', 'docker0']),
+  ) as {
     dst: string;
   }[];
   await expect(cloud.host.networks.create('vpc-x', route?.dst ?? '')).rejects.toThrow(
@@ -180,7 +182,7 @@ test('a CIDR that the host already uses is refused by name', async () => {
   );
   await expect(cloud.host.networks.create('vpc-y', '10.204.0.128/25')).rejects.toThrow(HostConflict);
   // The CIDR blocks in use on the host must include those of Docker's default bridge and of the test VPC.
-  expect(await blocksOfThisMachine()).toEqual(expect.arrayContaining([route?.dst, '10.204.0.0/24']));
+  expect(await listHostBlocks()).toEqual(expect.arrayContaining([route?.dst, '10.204.0.0/24']));
   await expect(cloud.host.networks.create('vpc-z', '10.0.0.0/8')).rejects.toThrow('between /16 and /28');
 });
 

@@ -2,7 +2,7 @@ import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import type Docker from 'dockerode';
 import { extract, pack, type Header } from 'tar-stream';
-import { ignoringAbsence } from './engine.js';
+import { ignoreAbsence } from './engine.js';
 import { withoutCloud } from './environment.js';
 
 /** One file of a machine with its owner and mode. */
@@ -32,7 +32,7 @@ export async function withOwnEnvironment(
 
 /** Reads a regular file through Docker, without running guest code. Undefined if it does not exist. */
 async function readFile(container: Docker.Container, path: string): Promise<KeptFile | undefined> {
-  const archive = await ignoringAbsence(container.getArchive({ path }));
+  const archive = await ignoreAbsence(container.getArchive({ path }));
   if (archive === undefined) return undefined;
   const entries = extract();
   archive.pipe(entries);

@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { inNamespace } from './namespace.js';
-import { quickCommand } from './quick-command.js';
+import { runInNamespace } from './namespace.js';
+import { runQuickCommand } from './quick-command.js';
 
 /** A running container's process id and MAC address on its bridge. */
 export interface Port {
@@ -23,8 +23,8 @@ const linksSchema = z.array(
  */
 export async function pinPort(pid: number, bridge: string): Promise<Port> {
   const [within, without] = await Promise.all([
-    inNamespace(pid, ['ip', '-json', 'link', 'show', 'dev', 'eth0']),
-    quickCommand('ip', ['-json', 'link', 'show', 'master', bridge]),
+    runInNamespace(pid, ['ip', '-json', 'link', 'show', 'dev', 'eth0']),
+    runQuickCommand('ip', ['-json', 'link', 'show', 'master', bridge]),
   ]);
   const [inside] = linksSchema.parse(JSON.parse(within));
   const ports = linksSchema.parse(JSON.parse(without || '[]'));
@@ -34,9 +34,9 @@ export async function pinPort(pid: number, bridge: string): Promise<Port> {
   const { ifname } = outside;
   const quiet = ['learning', 'off', 'flood', 'off', 'mcast_flood', 'off'];
   await Promise.all([
-    quickCommand('ip', ['link', 'set', ifname, 'type', 'bridge_slave', ...quiet]),
-    quickCommand('bridge', ['fdb', 'replace', inside.address, 'dev', ifname, 'master', 'static']),
-    inNamespace(pid, ['ip', 'link', 'set', 'eth0', 'arp', 'off']),
+    runQuickCommand('ip', ['link', 'set', ifname, 'type', 'bridge_slave', ...quiet]),
+    runQuickCommand('bridge', ['fdb', 'replace', inside.address, 'dev', ifname, 'master', 'static']),
+    runInNamespace(pid, ['ip', 'link', 'set', 'eth0', 'arp', 'off']),
   ]);
   return { pid, mac: inside.address };
 }

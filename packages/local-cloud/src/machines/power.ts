@@ -5,11 +5,11 @@ import { bootFolder } from './boot-folder.js';
 import { readConsole } from './console.js';
 import { endFirstBoot } from './first-boot.js';
 import { handlesShutdownSignal } from './init-status.js';
-import { hasStatus, ignoringAbsence } from './engine.js';
+import { hasStatus, ignoreAbsence } from './engine.js';
 import type { HostContext } from './host-context.js';
 import { containerName, label } from './names.js';
-import { resumed } from './disturb.js';
-import { until } from '../until.js';
+import { unpauseIfPaused } from './disturb.js';
+import { pollUntil } from '../until.js';
 
 /** The time limit for systemd to become PID 1, which normally takes milliseconds. */
 const initDeadlineMs = 30_000;
@@ -38,7 +38,7 @@ export function createPower(host: HostContext): Power {
 
   const on = async (id: string): Promise<void> => {
     stoppedByUs.delete(id);
-    await ignoringAbsence(container(id).start() as Promise<unknown>);
+    await ignoreAbsence(container(id).start() as Promise<unknown>);
     const { State, Config } = await container(id).inspect();
     const vpcId = Config.Labels[label.vpc] ?? '';
     try {
@@ -47,7 +47,7 @@ export function createPower(host: HostContext): Power {
       await host.networks.get(vpcId).plug(id, State.Pid);
       host.weights.booted(id);
       await host.speeds.booted(id, State.Pid);
-      const up = await until(() => initRuns(State.Pid), { everyMs: 10, withinMs: initDeadlineMs });
+      const up = await pollUntil(() => initRuns(State.Pid), { everyMs: 10, withinMs: initDeadlineMs });
       if (up === undefined) throw new Error(`no init system within ${initDeadlineMs} ms`);
       await endFirstBoot(bootFolder(host.stateDir, id));
     } catch (error) {
@@ -61,17 +61,17 @@ export function createPower(host: HostContext): Power {
     off: async (id, graceSeconds) => {
       stoppedByUs.add(id);
       // A paused guest cannot handle the shutdown signal, so it is killed.
-      const isPaused = (await ignoringAbsence(container(id).inspect()))?.State.Paused === true;
-      if (isPaused) await resumed(container(id));
+      const isPaused = (await ignoreAbsence(container(id).inspect()))?.State.Paused === true;
+      if (isPaused) await unpauseIfPaused(container(id));
       if (graceSeconds > 0 && !isPaused)
-        await ignoringAbsence(container(id).stop({ t: graceSeconds }) as Promise<unknown>);
-      else await killed(container(id));
-      await unplugged(host, container(id), id);
+        await ignoreAbsence(container(id).stop({ t: graceSeconds }) as Promise<unknown>);
+      else await killContainer(container(id));
+      await unplugDevices(host, container(id), id);
     },
     afterExit: async (id) => {
-      const facts = await ignoringAbsence(container(id).inspect());
+      const facts = await ignoreAbsence(container(id).inspect());
       if (stoppedByUs.has(id) || facts === undefined || facts.State.Running) return 'nothing';
-      await unplugged(host, container(id), id);
+      await unplugDevices(host, container(id), id);
       if (!(await hasRebootMarker(container(id)))) return 'stopped-by-itself';
       await on(id);
       return 'rebooted';
@@ -79,8 +79,8 @@ export function createPower(host: HostContext): Power {
   };
 }
 
-async function unplugged(host: HostContext, container: Docker.Container, id: string): Promise<void> {
-  const facts = await ignoringAbsence(container.inspect());
+async function unplugDevices(host: HostContext, container: Docker.Container, id: string): Promise<void> {
+  const facts = await ignoreAbsence(container.inspect());
   const vpcId = facts?.Config.Labels[label.vpc];
   host.speeds.stopped(id);
   for (const listener of host.stopListeners) listener(id);
@@ -88,14 +88,14 @@ async function unplugged(host: HostContext, container: Docker.Container, id: str
   if (vpcId !== undefined) await host.networks.get(vpcId).unplug(id);
 }
 
-async function killed(container: Docker.Container): Promise<void> {
+async function killContainer(container: Docker.Container): Promise<void> {
   try {
-    await ignoringAbsence(container.kill() as Promise<unknown>);
+    await ignoreAbsence(container.kill() as Promise<unknown>);
   } catch (error) {
     // 409 means that the container is not running.
     if (!hasStatus(error, 409)) throw error;
   }
-  await ignoringAbsence(container.wait() as Promise<unknown>);
+  await ignoreAbsence(container.wait() as Promise<unknown>);
 }
 
 async function initRuns(pid: number): Promise<true | undefined> {
@@ -108,7 +108,7 @@ async function initRuns(pid: number): Promise<true | undefined> {
 
 /** Whether the guest wrote the reboot marker before it exited. The next boot removes the marker. */
 async function hasRebootMarker(container: Docker.Container): Promise<boolean> {
-  const mark = await ignoringAbsence(container.getArchive({ path: rebootMark }));
+  const mark = await ignoreAbsence(container.getArchive({ path: rebootMark }));
   if (mark === undefined) return false;
   mark.resume();
   return true;

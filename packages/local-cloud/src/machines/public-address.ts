@@ -3,7 +3,7 @@ import { addBlackhole } from './blackhole.js';
 import { contains, overlap, parseBlock } from './cidr.js';
 import { readUsedBlocks } from './conflicts.js';
 import { addRule, removeRules } from './firewall.js';
-import { HostCommandFailed, hostCommand } from './host-command.js';
+import { HostCommandFailed, runHostCommand } from './host-command.js';
 import { routeMetric, ruleComment } from './names.js';
 import { HostConflict } from './port.js';
 
@@ -30,7 +30,7 @@ export async function addPublicAddress(
   // A blackhole route for the whole public range keeps traffic on the host after an instance is gone. The instance's own route takes
   // precedence until then.
   await addBlackhole(cloudId, publicAddressRange);
-  await hostCommand('ip', ['route', 'replace', `${publicIp}/32`, 'dev', network.bridge]);
+  await runHostCommand('ip', ['route', 'replace', `${publicIp}/32`, 'dev', network.bridge]);
   const comment = ruleComment(cloudId, network.vpcId);
   await removeRulesOf(comment, publicIp);
   const to = ['-d', `${publicIp}/32`, '-j', 'DNAT', '--to-destination', privateIp];
@@ -62,7 +62,7 @@ export async function removePublicAddress(
 ): Promise<void> {
   const comment = ruleComment(cloudId, network.vpcId);
   await removeRulesOf(comment, publicIp);
-  await hostCommand('ip', ['route', 'del', `${publicIp}/32`, 'dev', network.bridge]).catch(
+  await runHostCommand('ip', ['route', 'del', `${publicIp}/32`, 'dev', network.bridge]).catch(
     (error: unknown) => {
       if (!(error instanceof HostCommandFailed && error.stderr.includes('No such process'))) throw error;
     },

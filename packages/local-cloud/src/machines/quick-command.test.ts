@@ -1,13 +1,13 @@
 // @module-tag programs
 import { expect, test } from 'vitest';
-import { quickCommand, readEndings, scriptOf } from './quick-command.js';
+import { runQuickCommand, readEndings, scriptOf } from './quick-command.js';
 
 test('concurrent commands each get their own output', async () => {
   const asked = [
-    quickCommand('cat', [], 'one\n'),
-    quickCommand('cat', ['-'], '$HOME `id` \\0 "two"'),
-    quickCommand('true', []),
-    quickCommand('cat', ['/nowhere/at-all']),
+    runQuickCommand('cat', [], 'one\n'),
+    runQuickCommand('cat', ['-'], '$HOME `id` \\0 "two"'),
+    runQuickCommand('true', []),
+    runQuickCommand('cat', ['/nowhere/at-all']),
   ];
   expect(await Promise.allSettled(asked)).toMatchObject([
     { value: 'one' },
@@ -27,14 +27,14 @@ test('concurrent commands each get their own output', async () => {
 test('a command issued right after a previous one completes is run too', async () => {
   const turns = async (name: string) => {
     const seen: string[] = [];
-    for (const turn of ['a', 'b', 'c']) seen.push(await quickCommand('cat', [], `${name}${turn}`));
+    for (const turn of ['a', 'b', 'c']) seen.push(await runQuickCommand('cat', [], `${name}${turn}`));
     return seen.join(' ');
   };
   expect(await Promise.all([turns('x'), turns('y')])).toEqual(['xa xb xc', 'ya yb yc']);
 });
 
 test('an argument with shell metacharacters is refused without affecting other commands', async () => {
-  const asked = [quickCommand('cat', ['$(id)']), quickCommand('cat', [], 'well')];
+  const asked = [runQuickCommand('cat', ['$(id)']), runQuickCommand('cat', [], 'well')];
   expect(await Promise.allSettled(asked)).toMatchObject([
     { reason: { message: '"$(id)" is no plain word of a quick command.' } },
     { value: 'well' },
@@ -43,11 +43,13 @@ test('an argument with shell metacharacters is refused without affecting other c
 
 test('input is never interpreted as commands', async () => {
   const input = "end-of-input\n)\necho '$(id)' >&3\n";
-  expect(await quickCommand('cat', [], input)).toBe(input.trimEnd());
+  expect(await runQuickCommand('cat', [], input)).toBe(input.trimEnd());
 });
 
 test('a missing program is reported by name', async () => {
-  await expect(quickCommand('no-such-program', [])).rejects.toThrow(/^no-such-program failed \(exit 127\)/);
+  await expect(runQuickCommand('no-such-program', [])).rejects.toThrow(
+    /^no-such-program failed \(exit 127\)/,
+  );
 });
 
 test('one process runs them all', () => {

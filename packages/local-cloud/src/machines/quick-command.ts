@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { setImmediate } from 'node:timers/promises';
-import { HostCommandFailed, hostCommand } from './host-command.js';
+import { HostCommandFailed, runHostCommand } from './host-command.js';
 
 /** A short-running host command: its arguments and standard input. */
 interface QuickCommand {
@@ -32,10 +32,10 @@ const waiting: Waiting[] = [];
 let isRunning = false;
 
 /**
- * Runs a short command like {@link hostCommand}, but batches concurrent calls into one shell. Each fork blocks this process while its page
+ * Runs a short command like {@link runHostCommand}, but batches concurrent calls into one shell. Each fork blocks this process while its page
  * tables are copied (3 ms at 110 MB, 20 ms at 410 MB), and the commands would wait for each other's locks anyway.
  */
-export async function quickCommand(file: string, args: readonly string[], input = ''): Promise<string> {
+export async function runQuickCommand(file: string, args: readonly string[], input = ''): Promise<string> {
   const words = [file, ...args];
   const odd = words.find((word) => !plainWord.test(word));
   if (odd !== undefined) throw new Error(`"${odd}" is no plain word of a quick command.`);
@@ -54,7 +54,7 @@ async function runAll(): Promise<void> {
   await setImmediate();
   while (waiting.length > 0) {
     const together = waiting.splice(0);
-    const outcomes = await endingsOf(together).catch((error: unknown) =>
+    const outcomes = await collectEndings(together).catch((error: unknown) =>
       together.map(() => (error instanceof Error ? error : new Error(String(error)))),
     );
     together.forEach(({ end }, index) => end(outcomes[index] ?? new Error('The shell told of no ending.')));
@@ -63,11 +63,11 @@ async function runAll(): Promise<void> {
   isRunning = false;
 }
 
-async function endingsOf(commands: readonly QuickCommand[]): Promise<Ending[]> {
+async function collectEndings(commands: readonly QuickCommand[]): Promise<Ending[]> {
   // The here-document delimiter is random, so that no input can end it early and be run as commands.
   const delimiter = `end-of-input-${randomUUID()}`;
   const [program, ...args] = shell;
-  return readEndings(await hostCommand(program, args, { input: scriptOf(commands, delimiter) }));
+  return readEndings(await runHostCommand(program, args, { input: scriptOf(commands, delimiter) }));
 }
 
 /** Builds a script that prints each command's output, exit code and stderr, each terminated by NUL. */

@@ -70,8 +70,8 @@ async function closedMachine(): Promise<{ instanceId: string; address: string; g
 }
 
 async function greets(address: string): Promise<true | undefined> {
-  using door = await probeSsh(address);
-  return door.banner === 'SSH-' ? true : undefined;
+  using sshProbe = await probeSsh(address);
+  return sshProbe.banner === 'SSH-' ? true : undefined;
 }
 
 test('where rules cannot be enforced, machines stay reachable, groups are recorded, and the cloud reports it', async () => {

@@ -31,7 +31,7 @@ const ownerSchema: z.ZodType<Owner> = z.object({
 
 /** Registers this process as a cloud's owner, and fails if the id is taken. Call it before creating any resource. */
 export async function register(registryDir: string, cloudId: string, stateDir: string): Promise<void> {
-  const owner: Owner = { cloudId, stateDir, ...(await thisProcess()) };
+  const owner: Owner = { cloudId, stateDir, ...(await identifyThisProcess()) };
   await mkdir(join(registryDir, 'clouds'), { recursive: true, mode: 0o700 });
   const whole = join(registryDir, `${cloudId}.${process.pid}.partial`);
   await writeFile(whole, JSON.stringify(owner), { flush: true });
@@ -45,7 +45,7 @@ export async function register(registryDir: string, cloudId: string, stateDir: s
 }
 
 /** Returns the unique identity of this process. */
-export async function thisProcess(): Promise<ProcessIdentity> {
+export async function identifyThisProcess(): Promise<ProcessIdentity> {
   return {
     pid: process.pid,
     startTime: (await startTime(process.pid)) ?? '',
@@ -59,7 +59,7 @@ export async function unregister(registryDir: string, cloudId: string): Promise<
 }
 
 /** Lists the registered clouds. Unreadable records are skipped, because their resources are unknown. */
-export async function registered(registryDir: string): Promise<Owner[]> {
+export async function listRegisteredClouds(registryDir: string): Promise<Owner[]> {
   const names = await readdir(join(registryDir, 'clouds')).catch(() => []);
   const ids = names.filter((name) => name.endsWith('.json')).map((name) => name.slice(0, -'.json'.length));
   const texts = await Promise.all(
@@ -69,7 +69,7 @@ export async function registered(registryDir: string): Promise<Owner[]> {
 }
 
 /** Whether the process that owns a cloud still runs. */
-export async function alive(owner: ProcessIdentity): Promise<boolean> {
+export async function isAlive(owner: ProcessIdentity): Promise<boolean> {
   return owner.bootId === (await bootId()) && (await startTime(owner.pid)) === owner.startTime;
 }
 

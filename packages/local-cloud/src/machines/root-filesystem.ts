@@ -1,8 +1,8 @@
 import { recipeOf, registryImages, type Suite } from './base-recipe.js';
 import { bootstrap, canBootstrap, type WantedRoot } from './bootstrap.js';
 import { droppedSuiteError, listArchiveSources } from './debian-archive.js';
-import { ignoringAbsence, type Engine } from './engine.js';
-import { drained } from './engine-progress.js';
+import { ignoreAbsence, type Engine } from './engine.js';
+import { drainProgress } from './engine-progress.js';
 
 /** A Docker image with a Debian root file system that is not yet set up as a base image, and a description of its origin. */
 export interface RootFilesystem {
@@ -19,14 +19,14 @@ const pullTimeoutMs = 60_000;
  * Provides a Debian root file system with mmdebstrap if it is installed, or else from a registry image. Nothing is installed on the host;
  * if neither is available, the error names the packages to install.
  */
-export async function rootFilesystem(engine: Engine, wanted: WantedRoot): Promise<RootFilesystem> {
+export async function provideRootFilesystem(engine: Engine, wanted: WantedRoot): Promise<RootFilesystem> {
   const { tag, suite, tell } = wanted;
   if (await canBootstrap()) {
     await bootstrap(engine, wanted);
     return { image: tag, from: `Debian ${suite} by mmdebstrap`, prepare: '' };
   }
   tell('looking for a registry image');
-  const image = await registryImage(engine, suite);
+  const image = await findRegistryImage(engine, suite);
   if (image !== undefined)
     return { image, from: image, prepare: createInstallScript(suite, recipeOf(wanted).packages) };
   throw noRootFilesystem(suite);
@@ -60,14 +60,14 @@ apt-get clean
 `;
 }
 
-async function registryImage(engine: Engine, suite: Suite): Promise<string | undefined> {
+async function findRegistryImage(engine: Engine, suite: Suite): Promise<string | undefined> {
   for (const name of registryImages(suite)) {
-    if (await ignoringAbsence(engine.getImage(name).inspect())) return name;
+    if (await ignoreAbsence(engine.getImage(name).inspect())) return name;
   }
   const [name] = registryImages(suite);
   if (name === undefined) return undefined;
   const pulling = engine.pull(name, { abortSignal: AbortSignal.timeout(pullTimeoutMs) });
-  const pulled = await pulling.then(drained).then(
+  const pulled = await pulling.then(drainProgress).then(
     () => true,
     () => false,
   );

@@ -1,5 +1,5 @@
 import { bootFolder } from './boot-folder.js';
-import { ignoringAbsence } from './engine.js';
+import { ignoreAbsence } from './engine.js';
 import { endFirstBoot } from './first-boot.js';
 import type { HostContext } from './host-context.js';
 import { createMachine } from './create-machine.js';
@@ -46,9 +46,7 @@ export async function replaceRoot(host: HostContext, power: Power, spec: Machine
     await power.on(id);
   } catch (error) {
     await power.off(id, 0).catch(() => undefined);
-    await ignoringAbsence(
-      host.engine.getContainer(name).remove({ force: true, v: true }) as Promise<unknown>,
-    );
+    await ignoreAbsence(host.engine.getContainer(name).remove({ force: true, v: true }) as Promise<unknown>);
     await host.engine.getContainer(aside).rename({ name });
     // Discard the first-boot files staged for the new root, so that the old one keeps its machine id.
     await endFirstBoot(bootFolder(host.stateDir, id));

@@ -1,7 +1,7 @@
 import { connect } from 'node:net';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createRelay } from '../link/relay.js';
-import { hostCommand } from './host-command.js';
+import { runHostCommand } from './host-command.js';
 import { startTestCloud, type TestCloud } from './testing/test-cloud.js';
 import { closedTraffic, openTraffic } from './traffic-policy.js';
 
@@ -52,5 +52,5 @@ test('it passes the relay after a reboot too', async () => {
 test('without a relay, connections are direct and no rule is left', async () => {
   await cloud.host.relaySsh?.(undefined);
   expect(await banner(publicIp)).toEqual(['SSH-2.0', 0]);
-  expect(await hostCommand('iptables-save', ['-t', 'nat'])).not.toContain(`${cloud.cloudId}/vpc-test/ssh`);
+  expect(await runHostCommand('iptables-save', ['-t', 'nat'])).not.toContain(`${cloud.cloudId}/vpc-test/ssh`);
 });

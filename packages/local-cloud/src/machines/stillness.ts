@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
-import { ignoringAbsence } from './engine.js';
-import { hostCommand } from './host-command.js';
+import { ignoreAbsence } from './engine.js';
+import { runHostCommand } from './host-command.js';
 import type { HostContext } from './host-context.js';
 import { containerName } from './names.js';
 
@@ -9,13 +9,13 @@ import { containerName } from './names.js';
  * avoided because it would outlive a killed cloud and hold the device forever. The copy also includes unsynced writes, so it may contain
  * more than an EBS snapshot would, but never less.
  */
-export async function whilePaused(
+export async function runWhilePaused(
   host: HostContext,
   at: { readonly instanceId: string; readonly minor: number },
   job: () => Promise<void>,
 ): Promise<void> {
   const container = host.engine.getContainer(containerName(host.cloudId, at.instanceId));
-  const facts = await ignoringAbsence(container.inspect());
+  const facts = await ignoreAbsence(container.inspect());
   if (!facts?.State.Running) return job();
   const needsPause = !facts.State.Paused;
   if (needsPause) await container.pause();
@@ -23,7 +23,7 @@ export async function whilePaused(
     const mounts = mountsOf(await readFile(`/proc/${facts.State.Pid}/mountinfo`, 'utf8'), at.minor);
     // A symbolic link in the instance could redirect a mount path, but the only effect would be to sync another file system.
     for (const path of mounts) {
-      await hostCommand('sync', ['--file-system', `/proc/${facts.State.Pid}/root${path}`]);
+      await runHostCommand('sync', ['--file-system', `/proc/${facts.State.Pid}/root${path}`]);
     }
     await job();
   } finally {

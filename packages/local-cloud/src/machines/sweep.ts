@@ -1,11 +1,11 @@
 import { rm, rmdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { everyBase, unfinishedTag } from './base-recipe.js';
-import { blackholes, removeBlackhole } from './blackhole.js';
-import { ignoringAbsence, type Engine } from './engine.js';
+import { listBlackholes, removeBlackhole } from './blackhole.js';
+import { ignoreAbsence, type Engine } from './engine.js';
 import { removeRules } from './firewall.js';
-import { hostCommand } from './host-command.js';
-import { loops, unbindLoop } from './loop.js';
+import { runHostCommand } from './host-command.js';
+import { listLoopDevices, unbindLoop } from './loop.js';
 import { createMinorStore } from './minors.js';
 import { imageTag, label, ruleComment } from './names.js';
 
@@ -25,19 +25,19 @@ export async function sweep(engine: Engine, cloud: SweptCloud): Promise<void> {
   const filters = { label: [`${label.cloud}=${cloudId}`] };
   const containers = await engine.listContainers({ all: true, filters });
   const gone = containers.map(({ Id }) => engine.getContainer(Id).remove({ force: true, v: true }));
-  await Promise.all(gone.map((one) => ignoringAbsence(one)));
+  await Promise.all(gone.map((one) => ignoreAbsence(one)));
   await removeRules(ruleComment(cloudId));
   for (const { Id } of await engine.listNetworks({ filters: JSON.stringify(filters) })) {
-    await ignoringAbsence(engine.getNetwork(Id).remove() as Promise<unknown>);
+    await ignoreAbsence(engine.getNetwork(Id).remove() as Promise<unknown>);
   }
-  for (const cidr of await blackholes(cloudId)) await removeBlackhole(cloudId, cidr);
-  for (const loop of await loops()) {
+  for (const cidr of await listBlackholes(cloudId)) await removeBlackhole(cloudId, cidr);
+  for (const loop of await listLoopDevices()) {
     if (loop.file.startsWith(`${stateDir}/`)) await unbindLoop(loop.minor);
   }
   await createMinorStore(registryDir, cloudId).releaseAll();
   await removeImages(engine, cloudId);
   for (const base of everyBase) {
-    await ignoringAbsence(engine.getImage(unfinishedTag(cloudId, base)).remove() as Promise<unknown>);
+    await ignoreAbsence(engine.getImage(unfinishedTag(cloudId, base)).remove() as Promise<unknown>);
   }
   await removeState(stateDir);
 }
@@ -47,17 +47,17 @@ async function removeImages(engine: Engine, cloudId: string): Promise<void> {
   const own = imageTag(cloudId, '');
   const named = await engine.listImages({ filters: JSON.stringify({ reference: [`${own}*`] }) });
   for (const tag of named.flatMap(({ RepoTags }) => RepoTags ?? []).filter((name) => name.startsWith(own))) {
-    await ignoringAbsence(engine.getImage(tag).remove({ force: true }));
+    await ignoreAbsence(engine.getImage(tag).remove({ force: true }));
   }
   const nameless = { label: [`${label.cloud}=${cloudId}`], dangling: ['true'] };
   for (const { Id } of await engine.listImages({ filters: JSON.stringify(nameless) })) {
-    await ignoringAbsence(engine.getImage(Id).remove({ force: true }));
+    await ignoreAbsence(engine.getImage(Id).remove({ force: true }));
   }
 }
 
 /** Removes the state directory, and its parent if empty. A kill during a forced detach can leave a file immutable. */
 async function removeState(stateDir: string): Promise<void> {
-  await hostCommand('chattr', ['-R', '-f', '-i', stateDir]).catch(() => undefined);
+  await runHostCommand('chattr', ['-R', '-f', '-i', stateDir]).catch(() => undefined);
   await rm(stateDir, { recursive: true, force: true });
   await rmdir(dirname(stateDir)).catch(() => undefined);
 }

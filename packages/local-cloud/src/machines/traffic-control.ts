@@ -1,5 +1,5 @@
 import type { Engine } from './engine.js';
-import { ignoringAbsence } from './engine.js';
+import { ignoreAbsence } from './engine.js';
 import { containerName, label } from './names.js';
 import type { VpcNetworks } from './network-host.js';
 import { enforceTraffic, hasExited } from './traffic.js';
@@ -57,7 +57,7 @@ export function createTrafficControl(options: TrafficControlOptions): TrafficCon
   const update = async (instanceId: string): Promise<void> => {
     const now = inForce.get(instanceId);
     if (now?.policy === JSON.stringify(policies.get(instanceId))) return;
-    const facts = await ignoringAbsence(engine.getContainer(containerName(cloudId, instanceId)).inspect());
+    const facts = await ignoreAbsence(engine.getContainer(containerName(cloudId, instanceId)).inspect());
     // Skip a container that is stopped or still booting, because `install` applies the current policy during its boot.
     if (!facts?.State.Running || facts.State.Pid !== now?.pid) return;
     const { Pid: pid } = facts.State;

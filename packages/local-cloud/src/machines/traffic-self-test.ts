@@ -2,7 +2,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { errorMessage } from '../error-message.js';
 import { childEnvironment } from './child-environment.js';
-import { hostCommand } from './host-command.js';
+import { runHostCommand } from './host-command.js';
 import { enforceTraffic } from './traffic.js';
 import { closedTraffic, openTraffic, type TrafficPolicy } from './traffic-policy.js';
 
@@ -30,21 +30,21 @@ let result: Promise<Enforcement> | undefined;
  * must drop it. It runs once per process and does not change the host's network.
  */
 export function probeEnforcement(): Promise<Enforcement> {
-  result ??= selfTest();
+  result ??= runSelfTest();
   return result;
 }
 
-async function selfTest(): Promise<Enforcement> {
+async function runSelfTest(): Promise<Enforcement> {
   const children: ChildProcess[] = [];
   try {
-    const [near, far] = [await newNamespace(children), await newNamespace(children)];
+    const [near, far] = [await createNamespace(children), await createNamespace(children)];
     await wire(near, far);
     for (const [policy, expected] of [
       [openTraffic, 'answered'],
       [closedTraffic, 'silence'],
       [openTraffic, 'answered'],
     ] as const) {
-      const seen = await tried(near, far, policy);
+      const seen = await probeClosedPort(near, far, policy);
       if (seen !== expected) {
         return {
           kind: 'recorded-only',
@@ -60,7 +60,7 @@ async function selfTest(): Promise<Enforcement> {
   }
 }
 
-async function newNamespace(children: ChildProcess[]): Promise<number> {
+async function createNamespace(children: ChildProcess[]): Promise<number> {
   const child = spawn(isolator, ['--net', 'sh', '-c', `echo made; exec sleep ${lifetimeSeconds}`], {
     stdio: ['ignore', 'pipe', 'pipe'],
     env: childEnvironment('tool', process.env),
@@ -77,18 +77,18 @@ async function newNamespace(children: ChildProcess[]): Promise<number> {
 
 async function wire(near: number, far: number): Promise<void> {
   const link = ['link', 'add', 'eth0', 'netns', String(near), 'type', 'veth'];
-  await hostCommand('ip', [...link, 'peer', 'name', 'eth0', 'netns', String(far)]);
+  await runHostCommand('ip', [...link, 'peer', 'name', 'eth0', 'netns', String(far)]);
   for (const [pid, address] of [
     [near, ends.near],
     [far, ends.far],
   ] as const) {
     const lines = `address add ${address}/30 dev eth0\nlink set eth0 up\n`;
-    await hostCommand('nsenter', ['-t', String(pid), '-n', 'ip', '-batch', '-'], { input: lines });
+    await runHostCommand('nsenter', ['-t', String(pid), '-n', 'ip', '-batch', '-'], { input: lines });
   }
 }
 
 /** Probes a closed port under a policy. "Connection refused" means that the packet passed, and silence that it was dropped. */
-async function tried(near: number, far: number, policy: TrafficPolicy): Promise<string> {
+async function probeClosedPort(near: number, far: number, policy: TrafficPolicy): Promise<string> {
   await enforceTraffic({ pid: far, table: 'used' }, policy, {
     gateway: '10.255.255.254',
     endpointPort: undefined,
@@ -97,7 +97,7 @@ async function tried(near: number, far: number, policy: TrafficPolicy): Promise<
     const tell = (word) => { process.stdout.write(word); process.exit(0); };
     socket.on('error', (error) => tell(error.code === 'ECONNREFUSED' ? 'answered' : error.code)).on('connect', () => tell('answered'));
     setTimeout(() => tell('silence'), ${silenceMs});`;
-  return hostCommand('nsenter', ['-t', String(near), '-n', process.execPath, '-e', script], {
+  return runHostCommand('nsenter', ['-t', String(near), '-n', process.execPath, '-e', script], {
     timeoutMs: 10_000,
   });
 }

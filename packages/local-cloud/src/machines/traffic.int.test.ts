@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { hostCommand } from './host-command.js';
-import { line, lineOf, patience, type Line } from './testing/line.js';
+import { runHostCommand } from './host-command.js';
+import { line, lineOf, polling, type Line } from './testing/line.js';
 import { startTestCloud, type TestCloud } from './testing/test-cloud.js';
 import { untilListening } from './testing/until-listening.js';
 import { closedTraffic, openTraffic, type TrafficPolicy, type TrafficRule } from './traffic-policy.js';
@@ -48,7 +48,7 @@ async function reaches(
   from: string,
   address: string,
   port = 7000,
-  ms: number = patience.comes,
+  ms: number = polling.comes,
 ): Promise<boolean> {
   const ask = `timeout ${ms / 1000} bash -c 'exec 3<>/dev/tcp/${address}/${port}; echo hello >&3; head -n 1 <&3' 2>/dev/null`;
   return (await cloud.run(from, ask)).output.trim() === 'hello';
@@ -56,13 +56,13 @@ async function reaches(
 
 /** Whether an instance gets no echo from a port. */
 async function isKeptFrom(from: string, address: string, port = 7000): Promise<boolean> {
-  return !(await reaches(from, address, port, patience.staysAway));
+  return !(await reaches(from, address, port, polling.staysAway));
 }
 
 /** Makes an instance connect to this host and echo every line back. */
 async function lineFrom(id: string, server: Server): Promise<Line> {
   const { port } = server.address() as AddressInfo;
-  const connected = once(server, 'connection', { signal: AbortSignal.timeout(patience.comes) });
+  const connected = once(server, 'connection', { signal: AbortSignal.timeout(polling.comes) });
   const back = `exec 3<>/dev/tcp/${operatorsAddress}/${port}; cat <&3 >&3`;
   await cloud.run(id, `setsid bash -c '${back}' >/dev/null 2>&1 </dev/null &`);
   const [socket] = (await connected) as [Socket];
@@ -266,7 +266,8 @@ test('the rules hold after a reboot, and a change made while the machine was dow
 test("a guest's own firewall rules are kept, but cannot bypass the policy", async () => {
   const tables = async () =>
     (await execa('docker', ['inspect', '-f', '{{.State.Pid}}', `lc-${cloud.cloudId}-i-a`])).stdout;
-  const inside = async (...args: string[]) => hostCommand('nsenter', ['-t', await tables(), '-n', ...args]);
+  const inside = async (...args: string[]) =>
+    runHostCommand('nsenter', ['-t', await tables(), '-n', ...args]);
   await inside('iptables', '-t', 'mangle', '-A', 'INPUT', '-p', 'tcp', '--dport', '1', '-j', 'ACCEPT');
   await inside('iptables', '-F');
   await inside('iptables', '-P', 'INPUT', 'ACCEPT');
@@ -292,6 +293,6 @@ test('a machine is closed until it gets a policy', async () => {
 test('a machine that is started while it runs has each of its hooks once', async () => {
   await cloud.host.machines.start('i-a');
   const pid = (await execa('docker', ['inspect', '-f', '{{.State.Pid}}', `lc-${cloud.cloudId}-i-a`])).stdout;
-  const table = await hostCommand('nsenter', ['-t', pid.trim(), '-n', 'iptables-save', '-t', 'mangle']);
+  const table = await runHostCommand('nsenter', ['-t', pid.trim(), '-n', 'iptables-save', '-t', 'mangle']);
   expect(table.split('\n').filter((line) => hooks.includes(line))).toEqual(hooks);
 });

@@ -1,5 +1,5 @@
 import { HostCommandFailed } from './host-command.js';
-import { inNamespace } from './namespace.js';
+import { runInNamespace } from './namespace.js';
 import { hooks, trafficText, type CloudServices } from './traffic-text.js';
 import type { TrafficPolicy } from './traffic-policy.js';
 
@@ -14,18 +14,18 @@ export async function enforceTraffic(
 ): Promise<void> {
   const hooked = table === 'used' && (await hasHooks(pid));
   const text = trafficText(policy, services, hooked);
-  await inNamespace(pid, ['iptables-restore', '-w', '10', '--noflush'], text);
+  await runInNamespace(pid, ['iptables-restore', '-w', '10', '--noflush'], text);
 }
 
 async function hasHooks(pid: number): Promise<boolean> {
-  const present = (await inNamespace(pid, ['iptables-save', '-t', 'mangle'])).split('\n');
+  const present = (await runInNamespace(pid, ['iptables-save', '-t', 'mangle'])).split('\n');
   return hooks.every((hook) => present.includes(hook));
 }
 
 /** Whether an error from {@link enforceTraffic} was caused only by the container having stopped. */
 export async function hasExited(pid: number, error: unknown): Promise<boolean> {
   if (!(error instanceof HostCommandFailed)) return false;
-  return inNamespace(pid, ['true']).then(
+  return runInNamespace(pid, ['true']).then(
     () => false,
     () => true,
   );

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { link, open, rename, rm, truncate } from 'node:fs/promises';
-import { HostCommandFailed, hostCommand } from './host-command.js';
+import { HostCommandFailed, runHostCommand } from './host-command.js';
 import { followSize } from './loop.js';
 import type { UnwrittenBlocks } from './port.js';
 
@@ -32,7 +32,9 @@ const copyTimeoutMs = 30 * 60_000;
 /** Copies a volume file atomically, as a reflink if the file system supports it and as a sparse copy otherwise. */
 export async function copySparse(from: string, to: string): Promise<void> {
   const partial = `${to}.partial`;
-  await hostCommand('cp', ['--reflink=auto', '--sparse=always', from, partial], { timeoutMs: copyTimeoutMs });
+  await runHostCommand('cp', ['--reflink=auto', '--sparse=always', from, partial], {
+    timeoutMs: copyTimeoutMs,
+  });
   await rename(partial, to);
 }
 
@@ -51,7 +53,7 @@ export async function linkOrCopy(from: string, to: string): Promise<void> {
 export async function copyShared(from: string, to: string): Promise<boolean> {
   const partial = `${to}.partial`;
   try {
-    await hostCommand('cp', ['--reflink=always', from, partial]);
+    await runHostCommand('cp', ['--reflink=always', from, partial]);
   } catch (error) {
     if (!(error instanceof HostCommandFailed)) throw error;
     await rm(partial, { force: true });
@@ -68,11 +70,11 @@ export async function copyShared(from: string, to: string): Promise<boolean> {
  */
 export async function cutOff(file: string, minor: number): Promise<void> {
   const torn = `${file}.torn-${minor}`;
-  await hostCommand('chattr', ['+i', file]);
+  await runHostCommand('chattr', ['+i', file]);
   try {
     await copySparse(file, `${file}.kept`);
   } finally {
-    await hostCommand('chattr', ['-i', file]);
+    await runHostCommand('chattr', ['-i', file]);
   }
   await rename(file, torn);
   await rename(`${file}.kept`, file);

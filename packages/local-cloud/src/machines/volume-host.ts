@@ -6,7 +6,7 @@ import type { HostContext } from './host-context.js';
 import { followSize } from './loop.js';
 import type { VolumeHost } from './port.js';
 import { createSerial } from './serial.js';
-import { whilePaused } from './stillness.js';
+import { runWhilePaused } from './stillness.js';
 import { copyShared, copySparse, extend, linkOrCopy } from './volume-file.js';
 
 /** Volumes of one cloud: sparse files, each behind a loop device only while it is attached. */
@@ -57,7 +57,7 @@ export function createVolumeHost(host: HostContext): VolumeHost & { readonly whe
         if (await copyShared(from, to)) return;
         const at = attachments.of(volumeId);
         if (at === undefined) await copySparse(from, to);
-        else await whilePaused(host, at, () => copySparse(from, to));
+        else await runWhilePaused(host, at, () => copySparse(from, to));
       }),
     snapshotBytes: async (snapshotId) => (await stat(snapshotFile(snapshotId))).blocks * 512,
     removeSnapshot: (snapshotId) => rm(snapshotFile(snapshotId), { force: true }),

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { hostCommand } from './host-command.js';
+import { runHostCommand } from './host-command.js';
 import { startTestCloud, type TestCloud } from './testing/test-cloud.js';
 import { untilTrue } from './testing/until-true.js';
 
@@ -195,7 +195,7 @@ test('two volumes cannot have the same device name on one machine', async () => 
 
 test('a machine that binds its own reserved devices itself does not stop an attachment', async () => {
   await volume('vol-15');
-  const used = await hostCommand('losetup', ['--list', '--noheadings', '--output', 'NAME']);
+  const used = await runHostCommand('losetup', ['--list', '--noheadings', '--output', 'NAME']);
   await cloud.host.volumes.attach('vol-15', 'i-a', '/dev/xvdf');
   const minor = await minorOf('i-a', '/dev/xvdf');
   expect(used).not.toContain(`/dev/loop${minor}\n`);

@@ -122,19 +122,19 @@ test.each(steps)('the ec2 profile delays $span by a time within its range', asyn
   const [min, max] = latencyProfiles.ec2[step.span];
   for (const seed of [1, 2, 3]) {
     const cloud = await paperCloud({ latency: 'ec2', seed });
-    const look = await step.begin(cloud);
+    const observe = await step.begin(cloud);
     await cloud.clock.advance(min - 1);
-    expect(look()).toBe(step.before);
+    expect(observe()).toBe(step.before);
     await cloud.clock.advance(max - min + 1);
-    expect(look()).toBe(step.after);
+    expect(observe()).toBe(step.after);
   }
 });
 
 test.each(steps)('the fast profile does not delay $span', async (step) => {
   const cloud = await paperCloud({ latency: 'fast' });
-  const look = await step.begin(cloud);
+  const observe = await step.begin(cloud);
   await cloud.clock.advance(0);
-  expect(look()).toBe(step.after);
+  expect(observe()).toBe(step.after);
 });
 
 test('under ec2 the guest has no device while an attach takes its time', async () => {

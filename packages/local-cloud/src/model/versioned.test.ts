@@ -9,9 +9,9 @@ test('a write takes effect at once and becomes visible after its lag', () => {
     () => now,
   );
   table.put('a', 'first');
-  expect([table.get('a'), table.seen('a'), table.allSeen()]).toEqual(['first', undefined, []]);
+  expect([table.get('a'), table.findVisible('a'), table.listVisible()]).toEqual(['first', undefined, []]);
   now = 100;
-  expect(table.seen('a')).toBe('first');
+  expect(table.findVisible('a')).toBe('first');
 });
 
 test('a removed record is seen until the lag has passed', () => {
@@ -23,9 +23,9 @@ test('a removed record is seen until the lag has passed', () => {
   table.put('a', 'first');
   now = 200;
   table.remove('a');
-  expect([table.get('a'), table.seen('a')]).toEqual([undefined, 'first']);
+  expect([table.get('a'), table.findVisible('a')]).toEqual([undefined, 'first']);
   now = 300;
-  expect([table.seen('a'), table.all(), table.allSeen()]).toEqual([undefined, [], []]);
+  expect([table.findVisible('a'), table.all(), table.listVisible()]).toEqual([undefined, [], []]);
 });
 
 test('with any lags, readers see states in write order and eventually the latest', () => {
@@ -44,12 +44,12 @@ test('with any lags, readers see states in write order and eventually the latest
         now += wait;
         lag = nextLag;
         if (write) table.put('a', (written += 1));
-        const shown = table.seen('a') ?? 0;
+        const shown = table.findVisible('a') ?? 0;
         expect(shown).toBeGreaterThanOrEqual(seen);
         seen = shown;
       }
       now += 300;
-      expect(table.seen('a') ?? 0).toBe(written);
+      expect(table.findVisible('a') ?? 0).toBe(written);
     }),
     { seed: 1 },
   );

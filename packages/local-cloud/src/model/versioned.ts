@@ -33,7 +33,7 @@ export class LaggingTable<T> {
   }
 
   /** The record as Describe shows it now. */
-  seen(id: string): T | undefined {
+  findVisible(id: string): T | undefined {
     const history = this.#histories.get(id);
     if (history === undefined) return undefined;
     this.#prune(id, history);
@@ -42,8 +42,10 @@ export class LaggingTable<T> {
   }
 
   /** All records as Describe shows them now, oldest first. */
-  allSeen(): T[] {
-    return [...this.#histories.keys()].map((id) => this.seen(id)).filter((value) => value !== undefined);
+  listVisible(): T[] {
+    return [...this.#histories.keys()]
+      .map((id) => this.findVisible(id))
+      .filter((value) => value !== undefined);
   }
 
   /** Writes a record. */

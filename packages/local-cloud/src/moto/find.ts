@@ -41,9 +41,9 @@ export function findOwnEnvironment({
  * Pulling comes last, so that a download never delays a start unnecessarily.
  */
 export async function findMoto(path: string, env: NodeJS.ProcessEnv): Promise<MotoSource> {
-  const present = await presentMoto(path, env);
+  const present = await findInstalledMoto(path, env);
   if (present !== undefined) return present;
-  if (await runs('docker', ['pull', '--quiet', motoImage], { path, timeout: 180_000 }))
+  if (await canRun('docker', ['pull', '--quiet', motoImage], { path, timeout: 180_000 }))
     return { kind: 'container', image: motoImage };
   throw new NoControlPlane(
     `No moto found: image ${motoImage} is not present and cannot be pulled, moto_server is not on the PATH, and ` +
@@ -52,24 +52,24 @@ export async function findMoto(path: string, env: NodeJS.ProcessEnv): Promise<Mo
 }
 
 /** Finds moto without downloading anything; undefined if it is not installed. */
-export async function presentMoto(
+export async function findInstalledMoto(
   path: string,
   env: NodeJS.ProcessEnv = process.env,
 ): Promise<MotoSource | undefined> {
-  const own = await onPath('python3', join(findOwnEnvironment(env), 'bin'));
+  const own = await findOnPath('python3', join(findOwnEnvironment(env), 'bin'));
   if (own !== undefined) return { kind: 'module', python: own };
   const succeeds = (command: string, args: readonly string[], timeout: number) =>
-    runs(command, args, { path, timeout });
+    canRun(command, args, { path, timeout });
   if (await succeeds('docker', ['image', 'inspect', motoImage], 5000))
     return { kind: 'container', image: motoImage };
-  const command = await onPath('moto_server', path);
+  const command = await findOnPath('moto_server', path);
   if (command !== undefined) return { kind: 'command', path: command };
-  const python = (await onPath('python3', path)) ?? '/usr/bin/python3';
+  const python = (await findOnPath('python3', path)) ?? '/usr/bin/python3';
   if (await succeeds(python, ['-c', 'import moto.server'], 15_000)) return { kind: 'module', python };
   return undefined;
 }
 
-async function runs(
+async function canRun(
   command: string,
   args: readonly string[],
   { path, timeout }: { readonly path: string; readonly timeout: number },
@@ -83,7 +83,7 @@ async function runs(
   }
 }
 
-async function onPath(command: string, path: string): Promise<string | undefined> {
+async function findOnPath(command: string, path: string): Promise<string | undefined> {
   for (const directory of path.split(delimiter)) {
     const candidate = join(directory, command);
     const found = await access(candidate, constants.X_OK).then(

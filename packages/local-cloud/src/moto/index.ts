@@ -1,2 +1,2 @@
-export { describeSource, findOwnEnvironment, motoImage, presentMoto, testedMoto } from './find.js';
+export { describeSource, findOwnEnvironment, motoImage, findInstalledMoto, testedMoto } from './find.js';
 export { serveMoto } from './process.js';

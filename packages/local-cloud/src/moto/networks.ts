@@ -6,12 +6,13 @@ import { leaf, members } from '../protocol/read-xml.js';
 /** Looks up VPCs, subnets and security groups in moto. */
 export function motoNetworks(plane: ControlPlane, hasDefaultVpc = true): NetworkDirectory {
   return {
-    subnet: async (subnetId) => toSubnet(plane, await firstSubnet(plane, { 'SubnetId.1': subnetId })),
+    subnet: async (subnetId) =>
+      completeSubnet(plane, await describeFirstSubnet(plane, { 'SubnetId.1': subnetId })),
     defaultSubnet: async (zone) => {
       if (!hasDefaultVpc) throw noDefaultVpc();
       const filters = zone === undefined ? {} : filter(2, 'availability-zone', zone);
-      const found = await firstSubnet(plane, { ...filter(1, 'default-for-az', 'true'), ...filters });
-      return toSubnet(plane, found);
+      const found = await describeFirstSubnet(plane, { ...filter(1, 'default-for-az', 'true'), ...filters });
+      return completeSubnet(plane, found);
     },
     zones: async () =>
       members(await plane.ec2('DescribeAvailabilityZones', {}), 'availabilityZoneInfo')
@@ -24,7 +25,7 @@ export function motoNetworks(plane: ControlPlane, hasDefaultVpc = true): Network
     interfaces: (subnetId) => freeInterfaces(plane, subnetId),
     interfaceAddresses: async (subnetId) =>
       (await freeInterfaces(plane, subnetId)).flatMap(({ addresses }) => addresses),
-    subnetOfInterface: (id) => subnetOfInterface(plane, id),
+    subnetOfInterface: (id) => findSubnetOfInterface(plane, id),
     groups: (vpcId, wanted) => findGroups(plane, vpcId, wanted),
   };
 }
@@ -41,7 +42,7 @@ async function freeInterfaces(plane: ControlPlane, subnetId: string): Promise<re
   });
 }
 
-async function subnetOfInterface(plane: ControlPlane, id: string): Promise<string | undefined> {
+async function findSubnetOfInterface(plane: ControlPlane, id: string): Promise<string | undefined> {
   try {
     const answer = await plane.ec2('DescribeNetworkInterfaces', { 'NetworkInterfaceId.1': id });
     const [eni] = members(answer, 'networkInterfaceSet');
@@ -56,7 +57,7 @@ function filter(n: number, name: string, value: string): Record<string, string> 
   return { [`Filter.${n}.Name`]: name, [`Filter.${n}.Value.1`]: value };
 }
 
-async function firstSubnet(plane: ControlPlane, params: Record<string, string>): Promise<ParsedXml> {
+async function describeFirstSubnet(plane: ControlPlane, params: Record<string, string>): Promise<ParsedXml> {
   const [subnet] = members(await plane.ec2('DescribeSubnets', params), 'subnetSet');
   if (subnet === undefined) {
     throw new ApiError('MissingInput', 'No subnets found for the default VPC. Please specify a subnet.');
@@ -64,7 +65,7 @@ async function firstSubnet(plane: ControlPlane, params: Record<string, string>):
   return subnet;
 }
 
-async function toSubnet(plane: ControlPlane, subnet: ParsedXml): Promise<Subnet> {
+async function completeSubnet(plane: ControlPlane, subnet: ParsedXml): Promise<Subnet> {
   const vpcId = leaf(subnet, 'vpcId');
   const [vpc] = members(await plane.ec2('DescribeVpcs', { 'VpcId.1': vpcId }), 'vpcSet');
   const vpcCidr = leaf(vpc, 'cidrBlock');

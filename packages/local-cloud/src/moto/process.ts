@@ -2,7 +2,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { createServer } from 'node:net';
 import { once } from 'node:events';
 import { childEnvironment } from '../machines/child-environment.js';
-import { until } from '../until.js';
+import { pollUntil } from '../until.js';
 import {
   describeSource,
   findMoto,
@@ -11,7 +11,7 @@ import {
   serveCommand,
   type MotoSource,
 } from './find.js';
-import { isTooOld, motoVersion, findChildPython } from './version.js';
+import { isTooOld, readMotoVersion, findChildPython } from './version.js';
 
 /** A running moto server, which is stopped on disposal. */
 export interface MotoServer {
@@ -81,8 +81,8 @@ export async function serveMoto(
   });
   const stderr = keepTail(child);
   try {
-    await untilAnswering(port, child, stderr);
-    const version = await versionOf(source, child);
+    await waitUntilResponding(port, child, stderr);
+    const version = await readVersion(source, child);
     return { port, source, version, [Symbol.asyncDispose]: () => end(child) };
   } catch (cause) {
     await end(child);
@@ -91,10 +91,10 @@ export async function serveMoto(
 }
 
 /** Determines moto's version from the image tag or from its Python; undefined if that fails. */
-async function versionOf(source: MotoSource, child: ChildProcess): Promise<string | undefined> {
+async function readVersion(source: MotoSource, child: ChildProcess): Promise<string | undefined> {
   if (source.kind === 'container') return source.image.split(':').at(-1);
   const python = source.kind === 'module' ? source.python : await findChildPython(child.pid ?? 0);
-  return python === undefined ? undefined : motoVersion(python);
+  return python === undefined ? undefined : readMotoVersion(python);
 }
 
 /** Refuses an outdated moto, which would silently overwrite a locked Terraform state. */
@@ -120,7 +120,7 @@ function keepTail(child: ChildProcess): () => string {
   return () => tail;
 }
 
-async function untilAnswering(port: number, child: ChildProcess, stderr: () => string): Promise<void> {
+async function waitUntilResponding(port: number, child: ChildProcess, stderr: () => string): Promise<void> {
   const answers = async (): Promise<true | undefined> => {
     if (child.exitCode !== null || child.signalCode !== null)
       throw new NoControlPlane(`moto exited during startup: ${stderr()}`);
@@ -128,7 +128,7 @@ async function untilAnswering(port: number, child: ChildProcess, stderr: () => s
     const response = await fetch(`http://127.0.0.1:${port}/moto-api/data.json`, { signal }).catch(() => null);
     return response?.ok === true ? true : undefined;
   };
-  if ((await until(answers, { everyMs: 50, withinMs: startDeadlineMs })) === undefined)
+  if ((await pollUntil(answers, { everyMs: 50, withinMs: startDeadlineMs })) === undefined)
     throw new NoControlPlane(`moto did not answer within ${startDeadlineMs / 1000} s: ${stderr()}`);
 }
 

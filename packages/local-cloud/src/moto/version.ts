@@ -8,7 +8,7 @@ import { oldestMoto } from './find.js';
 const run = promisify(execFile);
 
 /** Reads moto's version from a Python interpreter's package metadata, because importing moto takes a second. */
-export async function motoVersion(python: string): Promise<string | undefined> {
+export async function readMotoVersion(python: string): Promise<string | undefined> {
   const script = 'from importlib.metadata import version; print(version("moto"))';
   return run(python, ['-c', script], { timeout: 15_000, env: childEnvironment('moto', process.env) }).then(
     ({ stdout }) => stdout.trim(),

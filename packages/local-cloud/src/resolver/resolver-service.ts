@@ -37,7 +37,7 @@ export function resolverOnBridge(options: ResolverOptions): BridgeService {
   return async (network) => {
     const zone: Zone = { region: options.region, has: (address) => options.has(network.vpcId, address) };
     const resolve = (query: Buffer, over: 'udp' | 'tcp') =>
-      resolved(query, over, { zone, upstreams: options.upstreams ?? hostServers });
+      resolveQuery(query, over, { zone, upstreams: options.upstreams ?? hostServers });
     const udp = await listenUdp(network.gateway, resolve);
     const { port } = udp.address();
     const tcp = await listenTcp(network.gateway, port, resolve);
@@ -61,7 +61,7 @@ export function resolverOnBridge(options: ResolverOptions): BridgeService {
 
 type Resolve = (query: Buffer, over: 'udp' | 'tcp') => Promise<Buffer | undefined>;
 
-async function resolved(
+async function resolveQuery(
   query: Buffer,
   over: 'udp' | 'tcp',
   from: { readonly zone: Zone; readonly upstreams: Upstreams },

@@ -3,7 +3,7 @@ import { assemble } from '../assemble.js';
 import { baseImageId, provideBaseImages } from '../base-image.js';
 import type { Context, ParsedXml } from '../context.js';
 import { Faults } from '../faults/faults.js';
-import { machineExited } from '../lifecycle/exited.js';
+import { handleMachineExit } from '../lifecycle/exited.js';
 import { settle, type StartOptions } from '../options.js';
 import type { XmlNode } from '../protocol/answer.js';
 import { ApiError } from '../protocol/error.js';
@@ -32,7 +32,7 @@ export interface PaperCloud {
 const list = (name: string, ...members: readonly ParsedXml[]): ParsedXml => ({ [name]: { item: members } });
 
 /** One VPC with one subnet and its default group, and nothing else. */
-const ground: MotoAnswers = {
+const network: MotoAnswers = {
   DescribeVpcs: () => list('vpcSet', { vpcId: 'vpc-00000001', cidrBlock: '10.0.0.0/16' }),
   DescribeSubnets: () =>
     list('subnetSet', {
@@ -57,7 +57,7 @@ export async function paperCloud(options: StartOptions = {}, answers: MotoAnswer
   const asked: { action: string; params: Readonly<Record<string, string>> }[] = [];
   const ask = (action: string, params: Readonly<Record<string, string>>): Promise<ParsedXml> => {
     asked.push({ action, params });
-    const answer = { ...ground, ...answers }[action];
+    const answer = { ...network, ...answers }[action];
     if (answer === undefined) return Promise.reject(new ApiError('InvalidAction', `moto has no ${action}`));
     // A response function may throw to simulate a moto error.
     return Promise.resolve().then(() => answer(params));
@@ -67,7 +67,7 @@ export async function paperCloud(options: StartOptions = {}, answers: MotoAnswer
   const faults = new Faults({ seed: settings.seed, clock, signal: new AbortController().signal });
   const roleKeys = { prepare: () => Promise.resolve() };
   const context = assemble(settings, { moto, host, roleKeys, faults, clock });
-  host.machines.onExit((instanceId) => machineExited(context, instanceId));
+  host.machines.onExit((instanceId) => handleMachineExit(context, instanceId));
   await provideBaseImages(context);
   return { context, host, clock, asked, ...calls(context) };
 }

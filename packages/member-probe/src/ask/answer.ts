@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import type { TransportAnswer } from '../transport/transport.js';
-import { type Asked, MemberUnreadable } from './errors.js';
+import { type MemberRequest, MemberUnreadable } from './errors.js';
 
 /** The default size limit of a member's response, in bytes. It is far above any list of keys or members. */
 export const maxAnswerBytes: number = 16 * 1024 * 1024;
@@ -11,7 +11,7 @@ export const maxRefusalBytes = 4096;
 /** Reads a response body as text. Throws `MemberUnreadable` if it exceeds `maxBytes`. */
 export async function textOf(
   answer: TransportAnswer,
-  asked: Asked,
+  asked: MemberRequest,
   maxBytes: number = maxAnswerBytes,
 ): Promise<string> {
   const chunks: Uint8Array[] = [];
@@ -26,7 +26,7 @@ export async function textOf(
 
 /** Parses a response's JSON with a schema. The error names the invalid field. */
 export function parseAnswer<T>(
-  { asked, text }: { readonly asked: Asked; readonly text: string },
+  { asked, text }: { readonly asked: MemberRequest; readonly text: string },
   schema: z.ZodType<T>,
 ): T {
   let json: unknown;

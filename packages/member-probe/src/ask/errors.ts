@@ -1,7 +1,7 @@
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 
 /** Identifies the request that an error is about. */
-export interface Asked {
+export interface MemberRequest {
   /** The member, as the transport labels it. */
   readonly member: string;
   /** The request as messages show it. It never contains a password or a token. */
@@ -11,13 +11,13 @@ export interface Asked {
 /** The member was unreachable: the connection was refused, timed out or broke. Whether a change took effect is unknown. */
 export class MemberSilent extends Error {
   override readonly name = 'MemberSilent';
-  readonly asked: Asked;
+  readonly asked: MemberRequest;
   readonly why: 'deadline' | 'connection';
   readonly afterMs: number;
   /** What went wrong, without naming the member. */
   readonly reason: string;
 
-  constructor(asked: Asked, why: MemberSilent['why'], afterMs: number, cause: unknown) {
+  constructor(asked: MemberRequest, why: MemberSilent['why'], afterMs: number, cause: unknown) {
     const what = why === 'deadline' ? `no answer within ${String(afterMs)} ms` : innermost(cause);
     const reason = about(asked, what);
     super(`${asked.member}: ${reason}`, { cause });
@@ -41,13 +41,13 @@ export interface Silence {
 /** An error response from a member. Each service subclasses it to add its error code. */
 export class MemberRefused extends Error {
   override readonly name: string = 'MemberRefused';
-  readonly asked: Asked;
+  readonly asked: MemberRequest;
   /** The member's error message, truncated to 300 characters. */
   readonly says: string;
   readonly reason: string;
 
   /** `says` is the member's own error text, and `shown` an optional prefix for it, such as an HTTP status. */
-  constructor(asked: Asked, says: string, shown = '') {
+  constructor(asked: MemberRequest, says: string, shown = '') {
     const words = says.trim().slice(0, 300);
     const what = [shown, words || (shown === '' ? 'refused without an error message' : 'without a word')];
     const reason = about(asked, what.join(' ').trim());
@@ -66,11 +66,11 @@ export class MemberRefused extends Error {
 /** The member's response is invalid: not JSON, with a field of the wrong type, or too long. */
 export class MemberUnreadable extends Error {
   override readonly name = 'MemberUnreadable';
-  readonly asked: Asked;
+  readonly asked: MemberRequest;
   readonly problem: string;
   readonly reason: string;
 
-  constructor(asked: Asked, problem: string, cause?: unknown) {
+  constructor(asked: MemberRequest, problem: string, cause?: unknown) {
     const reason = about(asked, `unreadable answer: ${problem}`);
     super(`${asked.member}: ${reason}`, { cause });
     this.reason = reason;
@@ -79,7 +79,7 @@ export class MemberUnreadable extends Error {
   }
 }
 
-function about({ question }: Asked, what: string): string {
+function about({ question }: MemberRequest, what: string): string {
   return `${what} (${question})`;
 }
 

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { type Asked, MemberUnreadable } from './errors.js';
+import { type MemberRequest, MemberUnreadable } from './errors.js';
 
 /** Where a snapshot's bytes go. A rejected write ends the download. */
 export interface ByteSink {
@@ -14,7 +14,7 @@ export interface SnapshotReceived {
 }
 
 /** A function that consumes the body of a snapshot download, chunk by chunk. */
-export type Take = (pieces: AsyncIterable<Uint8Array>, asked: Asked) => Promise<SnapshotReceived>;
+export type Take = (pieces: AsyncIterable<Uint8Array>, asked: MemberRequest) => Promise<SnapshotReceived>;
 
 /**
  * Streams a snapshot into the sink. Rejects with `MemberUnreadable` beyond `maxBytes`. The sink's own errors are passed on unchanged, so

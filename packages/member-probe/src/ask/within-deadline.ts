@@ -1,7 +1,7 @@
 import type { TransportAnswer } from '../transport/transport.js';
-import { type Asked, MemberRefused, MemberSilent, MemberUnreadable } from './errors.js';
+import { type MemberRequest, MemberRefused, MemberSilent, MemberUnreadable } from './errors.js';
 import { linkedSignal } from './linked-signal.js';
-import { untilAborted } from './until-aborted.js';
+import { awaitUnlessAborted } from './until-aborted.js';
 
 /** Options of every client call. */
 export interface CallOptions {
@@ -23,7 +23,7 @@ type Bounded = Pick<CallOptions, 'signal'> & { readonly deadlineMs: number };
  * `MemberUnreadable`. `work` may restart the deadline.
  */
 export async function withinDeadline<T>(
-  asked: Asked,
+  asked: MemberRequest,
   { signal: outer, deadlineMs }: Bounded,
   work: (signal: AbortSignal, restart: () => void) => Promise<T>,
 ): Promise<T> {
@@ -31,7 +31,7 @@ export async function withinDeadline<T>(
   const { signal } = limit;
   try {
     // A transport that ignores its signal must not delay the caller past the deadline.
-    return await untilAborted(work(signal, limit.restart), signal);
+    return await awaitUnlessAborted(work(signal, limit.restart), signal);
   } catch (error) {
     outer?.throwIfAborted();
     if (error instanceof NotSent) throw error.cause;
@@ -49,14 +49,14 @@ export function watchDownload(
   restart: () => void,
 ): TransportAnswer {
   if (onProgress === undefined) return answer;
-  async function* chunks(): AsyncGenerator<Uint8Array> {
+  async function* readChunks(): AsyncGenerator<Uint8Array> {
     for await (const chunk of answer.body) {
       restart();
       onProgress?.();
       yield chunk;
     }
   }
-  return { ...answer, body: chunks() };
+  return { ...answer, body: readChunks() };
 }
 
 /** The options of a download, which may take any time but fails after `stallMs` without data. A caller's own deadline limits all of it. */

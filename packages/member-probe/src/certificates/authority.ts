@@ -52,7 +52,7 @@ type Key = webcrypto.CryptoKey;
 const uses = { server: ExtendedKeyUsage.serverAuth, client: ExtendedKeyUsage.clientAuth } as const;
 
 /** Creates an ephemeral CA. Its key exists only in this object, so nothing can be signed with it later. */
-export async function newAuthority(name: string, validity: Validity): Promise<Authority> {
+export async function createEphemeralAuthority(name: string, validity: Validity): Promise<Authority> {
   const { certificate, keys } = await makeAuthority(name, validity, 'forgotten');
   return signingWith(certificate, keys.privateKey);
 }
@@ -61,7 +61,7 @@ export async function newAuthority(name: string, validity: Validity): Promise<Au
  * Creates a CA for storage: key and certificate in one PEM text, which `readAuthority` reads. `excludes`: a domain for whose hosts verifiers reject this
  * CA's certificates. `uri`: the CA's identity in a service mesh.
  */
-export async function newKeptAuthority(
+export async function createStoredAuthority(
   name: string,
   validity: Validity,
   { excludes, uri }: { readonly excludes?: string; readonly uri?: string } = {},
@@ -70,7 +70,7 @@ export async function newKeptAuthority(
     ...(excludes === undefined ? [] : [criticalExtension(excludedDomain(excludes))]),
     ...(uri === undefined ? [] : [new SubjectAlternativeNameExtension([{ type: 'url', value: uri }])]),
   ]);
-  return (await keyText(keys.privateKey)) + pemText(certificate.toString('pem'));
+  return (await exportKey(keys.privateKey)) + pemText(certificate.toString('pem'));
 }
 
 function criticalExtension({ type, value }: ReturnType<typeof excludedDomain>): Extension {
@@ -82,11 +82,14 @@ export async function extendKeptAuthority(text: string, validity: Validity): Pro
   const { certificate, key, signs } = await readKept(text);
   // The library declares the DOM's CryptoKey, which Node's types do not define.
   const publicKey = (await certificate.publicKey.export(algorithm, ['verify'])) as Key;
-  const extended = await selfSigned(certificate.subjectName, validity, { privateKey: signs, publicKey });
+  const extended = await createSelfSigned(certificate.subjectName, validity, {
+    privateKey: signs,
+    publicKey,
+  });
   return pemText(PemConverter.encode(key, 'PRIVATE KEY')) + pemText(extended.toString('pem'));
 }
 
-/** Reads a CA from the PEM text of `newKeptAuthority`. Rejects if the text is invalid. */
+/** Reads a CA from the PEM text of `createStoredAuthority`. Rejects if the text is invalid. */
 export async function readAuthority(text: string): Promise<Authority> {
   const { certificate, signs } = await readKept(text);
   return signingWith(certificate, signs);
@@ -108,10 +111,10 @@ async function makeAuthority(
   more: readonly Extension[] = [],
 ): Promise<{ readonly certificate: X509Certificate; readonly keys: webcrypto.CryptoKeyPair }> {
   const keys = await webcrypto.subtle.generateKey(algorithm, key === 'kept', ['sign', 'verify']);
-  return { certificate: await selfSigned([{ CN: [name] }], validity, keys, more), keys };
+  return { certificate: await createSelfSigned([{ CN: [name] }], validity, keys, more), keys };
 }
 
-async function selfSigned(
+async function createSelfSigned(
   name: NonNullable<X509CertificateCreateSelfSignedParams['name']>,
   validity: Validity,
   keys: webcrypto.CryptoKeyPair,
@@ -153,12 +156,12 @@ function signingWith(own: X509Certificate, signingKey: Key): Authority {
           await AuthorityKeyIdentifierExtension.create(own.publicKey),
         ],
       });
-      return (await keyText(pair.privateKey)) + pemText(certificate.toString('pem'));
+      return (await exportKey(pair.privateKey)) + pemText(certificate.toString('pem'));
     },
   };
 }
 
-async function keyText(key: Key): Promise<string> {
+async function exportKey(key: Key): Promise<string> {
   return pemText(PemConverter.encode(await webcrypto.subtle.exportKey('pkcs8', key), 'PRIVATE KEY'));
 }
 

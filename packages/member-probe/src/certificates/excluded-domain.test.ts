@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { newKeptAuthority, readAuthority } from './authority.js';
+import { createStoredAuthority, readAuthority } from './authority.js';
 import { excludesDomain } from './excluded-domain.js';
 
 const validity = { notBefore: new Date(Date.now() - 60_000), notAfter: new Date(Date.now() + 3_600_000) };
@@ -16,7 +16,7 @@ const tool = 'openssl';
 /** Issues a certificate for this name from a CA that excludes a domain, and returns openssl's verdict. */
 async function verified(dns: string): Promise<string> {
   const authority = await readAuthority(
-    await newKeptAuthority('agents', validity, { excludes: 'prod.consul', uri: 'spiffe://a.consul' }),
+    await createStoredAuthority('agents', validity, { excludes: 'prod.consul', uri: 'spiffe://a.consul' }),
   );
   expect(new X509Certificate(authority.certificate).subjectAltName).toBe('URI:spiffe://a.consul');
   const pair = await authority.issue({ name: 'shop', dns: [dns], ips: [], uses: ['client'] });
@@ -41,10 +41,14 @@ test('a certificate for a host of the excluded domain is invalid, including a wi
 });
 
 test('the excluded domain can be read from a CA certificate', async () => {
-  const limited = await readAuthority(await newKeptAuthority('a', validity, { excludes: 'prod.consul' }));
-  const free = await readAuthority(await newKeptAuthority('a', validity));
+  const limited = await readAuthority(
+    await createStoredAuthority('a', validity, { excludes: 'prod.consul' }),
+  );
+  const free = await readAuthority(await createStoredAuthority('a', validity));
   expect(excludesDomain(limited.certificate, 'prod.consul')).toBe(true);
   expect(excludesDomain(limited.certificate, 'stage.consul')).toBe(false);
   expect(excludesDomain(free.certificate, 'prod.consul')).toBe(false);
-  await expect(newKeptAuthority('a', validity, { excludes: 'a'.repeat(125) })).rejects.toThrow('too long');
+  await expect(createStoredAuthority('a', validity, { excludes: 'a'.repeat(125) })).rejects.toThrow(
+    'too long',
+  );
 });

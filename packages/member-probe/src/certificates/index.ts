@@ -1,8 +1,8 @@
 export {
   type Authority,
   extendKeptAuthority,
-  newAuthority,
-  newKeptAuthority,
+  createEphemeralAuthority,
+  createStoredAuthority,
   readAuthority,
   type Subject,
   type Validity,

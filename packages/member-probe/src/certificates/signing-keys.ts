@@ -1,5 +1,11 @@
 import { X509Certificate } from 'node:crypto';
-import { type Authority, newAuthority, newKeptAuthority, readAuthority, type Validity } from './authority.js';
+import {
+  type Authority,
+  createEphemeralAuthority,
+  createStoredAuthority,
+  readAuthority,
+  type Validity,
+} from './authority.js';
 import { certificatesIn, keptAuthoritiesIn } from './pem.js';
 import type { RenewableSecrets } from './write-stage.js';
 
@@ -19,8 +25,8 @@ export async function createAuthority(
   name: string,
   validity: Validity,
 ): Promise<Authority> {
-  if (stores?.operators === undefined) return newAuthority(name, validity);
-  const created = await newKeptAuthority(name, validity);
+  if (stores?.operators === undefined) return createEphemeralAuthority(name, validity);
+  const created = await createStoredAuthority(name, validity);
   const inUse = await readTrustedKeys(stores.nodes, stores.operators, bundle);
   await stores.operators.replace(`${bundle}-authorities`, created + inUse);
   return readAuthority(created);

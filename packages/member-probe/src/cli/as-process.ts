@@ -1,7 +1,7 @@
 import type { ProgramContext } from './program-context.js';
 
 /** Runs a program with this process's arguments, streams and signals, and sets the exit code. */
-export async function asProcess(
+export async function runAsProcess(
   run: (args: readonly string[], around: ProgramContext) => Promise<number>,
 ): Promise<void> {
   const stop = new AbortController();

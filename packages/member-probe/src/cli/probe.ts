@@ -27,7 +27,7 @@ export interface ProbeArguments {
 }
 
 /** The clock, abort signal and deadline for one health check of a cluster, and whether that check is repeated. */
-export interface LookLimits {
+export interface ObservationLimits {
   readonly now: () => number;
   readonly signal: AbortSignal;
   readonly deadlineMs: number;
@@ -54,10 +54,10 @@ export interface Probe<Client extends WritingClient, Reason, Numbers extends Mem
   readonly defaultPort: number;
   /** The probe's own flags with their help texts, in addition to the common ones. */
   readonly options: readonly (readonly [flags: string, description: string])[];
-  connect(typed: ProbeArguments): Promise<readonly Client[] | Bad>;
+  connect(flags: ProbeArguments): Promise<readonly Client[] | Bad>;
   look(
     clients: readonly Client[],
-    limits: LookLimits,
+    limits: ObservationLimits,
   ): Promise<ClusterHealth<Reason, MemberHealth<unknown, Numbers>>>;
   readonly wording: Wording<Reason, Numbers>;
 }

@@ -40,8 +40,8 @@ export async function runProgram<Client extends WritingClient, Reason, Numbers e
       .description('check the cluster once; exit code 0 if it is healthy, else 2 with the reasons'),
   )
     .option('--json', 'print the result as one JSON document')
-    .action(async (typed: ParsedOptions) => {
-      code = await runCheck(probe, typed, around);
+    .action(async (flags: ParsedOptions) => {
+      code = await runCheck(probe, flags, around);
     });
   withOptions(
     probe,
@@ -52,8 +52,8 @@ export async function runProgram<Client extends WritingClient, Reason, Numbers e
     .option('--json', 'print each check as a line of JSON')
     .option('--interval <duration>', 'time between two checks', '1s')
     .option('--no-writes', 'do not write a test key')
-    .action(async (typed: ParsedOptions) => {
-      code = await runWatch(probe, typed, around);
+    .action(async (flags: ParsedOptions) => {
+      code = await runWatch(probe, flags, around);
     });
   try {
     await program.parseAsync([...args], { from: 'user' });
@@ -92,41 +92,41 @@ function collect(): (text: string) => readonly string[] {
 
 async function runCheck<Client extends WritingClient, Reason, Numbers extends MemberNumbers>(
   probe: Probe<Client, Reason, Numbers>,
-  typed: ParsedOptions,
+  flags: ParsedOptions,
   around: ProgramContext,
 ): Promise<number> {
-  const asked = await connect(probe, typed);
+  const asked = await connect(probe, flags);
   if ('kind' in asked) return refuse(probe, asked, around);
   return check(probe, asked.clients, asked, around);
 }
 
 async function runWatch<Client extends WritingClient, Reason, Numbers extends MemberNumbers>(
   probe: Probe<Client, Reason, Numbers>,
-  typed: ParsedOptions,
+  flags: ParsedOptions,
   around: ProgramContext,
 ): Promise<number> {
-  const intervalMs = readDuration('--interval', typed.interval ?? '');
+  const intervalMs = readDuration('--interval', flags.interval ?? '');
   if (typeof intervalMs !== 'number') return refuse(probe, intervalMs, around);
-  const asked = await connect(probe, typed);
+  const asked = await connect(probe, flags);
   if ('kind' in asked) return refuse(probe, asked, around);
-  const writeKey = typed.writes === false ? null : `moult/watch/${randomUUID()}`;
+  const writeKey = flags.writes === false ? null : `moult/watch/${randomUUID()}`;
   return watch(probe, asked.clients, { ...asked, intervalMs, writeKey }, around);
 }
 
 /** Validates the command line and creates the clients, or returns the error in the arguments. */
 async function connect<Client extends WritingClient, Reason, Numbers extends MemberNumbers>(
   probe: Probe<Client, Reason, Numbers>,
-  typed: ParsedOptions,
+  flags: ParsedOptions,
 ): Promise<
   { readonly clients: readonly Client[]; readonly timeoutMs: number; readonly json: boolean } | Bad
 > {
-  const timeoutMs = readDuration('--timeout', typed.timeout);
+  const timeoutMs = readDuration('--timeout', flags.timeout);
   if (typeof timeoutMs !== 'number') return timeoutMs;
-  const addresses = readAddresses(typed.address, probe.defaultPort);
+  const addresses = readAddresses(flags.address, probe.defaultPort);
   if ('kind' in addresses) return addresses;
-  const given = Object.entries(typed).filter((one): one is [string, string] => typeof one[1] === 'string');
+  const given = Object.entries(flags).filter((one): one is [string, string] => typeof one[1] === 'string');
   const clients = await probe.connect({ addresses, timeoutMs, options: Object.fromEntries(given) });
-  return 'kind' in clients ? clients : { clients, timeoutMs, json: typed.json === true };
+  return 'kind' in clients ? clients : { clients, timeoutMs, json: flags.json === true };
 }
 
 function refuse({ name }: Skeleton, { because }: Bad, { err }: ProgramContext): number {

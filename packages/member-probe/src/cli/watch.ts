@@ -31,13 +31,13 @@ export async function watch<Client extends WritingClient, Reason, Numbers extend
   const show = samplePrinter(out, options.json, wording);
   const over = new AbortController();
   const signal = AbortSignal.any([stop, over.signal]);
-  const looking = untilStopped(signal, intervalMs, async () => {
+  const observing = repeatUntilStopped(signal, intervalMs, async () => {
     const health = await look(clients, { now, signal, deadlineMs: timeoutMs, how: 'again-and-again' });
     show({ health, writes: trial?.seen() ?? { kind: 'not-tried' } });
   });
-  const writing = untilStopped(signal, writeEveryMs, () => trial?.once(writeDeadlineMs, signal));
+  const writing = repeatUntilStopped(signal, writeEveryMs, () => trial?.once(writeDeadlineMs, signal));
   try {
-    await Promise.all([looking, writing]);
+    await Promise.all([observing, writing]);
   } finally {
     // If the health polling or the test writes failed, stop the other loop too.
     over.abort();
@@ -47,7 +47,7 @@ export async function watch<Client extends WritingClient, Reason, Numbers extend
 }
 
 /** Repeats an action until the signal aborts. Errors caused by the abort are ignored; others are passed on. */
-async function untilStopped(
+async function repeatUntilStopped(
   stop: AbortSignal,
   everyMs: number,
   act: () => Promise<void> | undefined,

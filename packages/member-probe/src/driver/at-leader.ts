@@ -20,7 +20,7 @@ export interface LeaderRules<Leader> {
  * Finds the leader and runs an action on it, within the call's deadline and the run's lease. The lease is checked again before every
  * request, because a frozen process may wake up after it has expired.
  */
-export async function atLeader<Leader>(
+export async function runAtLeader<Leader>(
   context: Pick<DriverContext<unknown>, 'now' | 'callMs'>,
   { notAfter }: Call,
   { find, outcomeOf }: LeaderRules<Leader>,

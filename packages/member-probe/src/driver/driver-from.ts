@@ -1,7 +1,7 @@
 import { done, type ServiceDriver } from '@moult/rolling-upgrade';
 import type { Call, ImageCheck, Outcome } from '@moult/rolling-upgrade/internal';
 import type { Answered } from '../health/judge-report.js';
-import { atLeader, type Limits } from './at-leader.js';
+import { runAtLeader, type Limits } from './at-leader.js';
 import { findLeader, type LeaderFound } from './find-leader.js';
 import { observe } from './observe.js';
 import type { BackupVerdict, LeaderClaim, Leadership, MemberOperations } from './operations.js';
@@ -38,11 +38,11 @@ export function changesFrom<Client, Claim extends LeaderClaim>(
     call: Call,
     act: (leader: LeaderFound<Client, Claim>, limits: Limits) => Promise<Outcome>,
   ): Promise<Outcome> =>
-    atLeader(
+    runAtLeader(
       context,
       call,
       {
-        find: (signal) => currentLeader(context, leadership, signal),
+        find: (signal) => findCurrentLeader(context, leadership, signal),
         outcomeOf: (error) => outcomeOfError(error, isTransient),
       },
       (leader, limits) => {
@@ -105,7 +105,7 @@ function bindImageCheck<Client>(
  * Finds the leader. A member that claims to lead counts only if it also reports the expected node name, because a tunnel can lead to the
  * wrong instance.
  */
-function currentLeader<Client, Claim extends LeaderClaim>(
+function findCurrentLeader<Client, Claim extends LeaderClaim>(
   context: Context<Client>,
   leadership: Leadership<Client, Claim>,
   signal: AbortSignal,
@@ -130,7 +130,7 @@ async function verifyTransfer<Client, Claim extends LeaderClaim>(
     const claim = await leadership.claim(leader.client, limits);
     return claim === null ? done({ leader: to }) : { kind: 'again', because: `${leader.node} still leads` };
   }
-  const current = await currentLeader(context, leadership, limits.signal);
+  const current = await findCurrentLeader(context, leadership, limits.signal);
   if (current?.node === to) return done({ leader: to });
   return { kind: 'again', because: `the leader is ${current?.node ?? 'unknown'}, not ${to}` };
 }

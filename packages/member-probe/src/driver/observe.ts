@@ -1,8 +1,8 @@
 import type { MemberAnswer } from '@moult/rolling-upgrade';
-import type { MemberProblem, MemberSilence, ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { MemberProblem, MemberSilence, ObservedService } from '@moult/rolling-upgrade/internal';
 import { silenceOf } from '../ask/errors.js';
 import { linkedSignal } from '../ask/linked-signal.js';
-import { untilAborted } from '../ask/until-aborted.js';
+import { awaitUnlessAborted } from '../ask/until-aborted.js';
 import type { MemberHealth, MemberNumbers } from '../health/health.js';
 import { type Answered, reportOf } from '../health/judge-report.js';
 import type { Observer, QueriedMember } from './operations.js';
@@ -18,7 +18,7 @@ export async function observe<Client, Facts extends Answered, Sentinels>(
   context: Context<Client>,
   observer: Observer<Client, Facts, Sentinels>,
   nodes: readonly string[],
-): Promise<ServiceSeen> {
+): Promise<ObservedService> {
   const query = (node: string): Promise<QueriedMember<Client, Facts, Sentinels>> =>
     queryNode(context, observer, node);
   const first = await Promise.all(nodes.map(query));
@@ -66,7 +66,7 @@ async function queryMember<Client, Facts extends Answered, Sentinels>(
       reportOf(label, { now, signal }, () => observer.status(client, limits)),
       observer.readSentinels(client, limits),
     ]);
-    const [{ at, answer }, sentinels] = await untilAborted(queries, signal);
+    const [{ at, answer }, sentinels] = await awaitUnlessAborted(queries, signal);
     if (answer.kind === 'silent') return { label, at, answer, client: null };
     const name = observer.nameOf(answer);
     if (name === label) return { label, at, answer, client, sentinels };

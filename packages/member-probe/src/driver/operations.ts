@@ -1,5 +1,5 @@
 import type { MemberAnswer } from '@moult/rolling-upgrade';
-import type { ImageCheck, MemberSilence, Outcome, ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { ImageCheck, MemberSilence, Outcome, ObservedService } from '@moult/rolling-upgrade/internal';
 import type { MemberRefused, Silence } from '../ask/errors.js';
 import type { CallOptions } from '../ask/within-deadline.js';
 import type { Answered } from '../health/judge-report.js';
@@ -32,7 +32,7 @@ export type QueriedMember<Client, Facts, Sentinels> =
   | { readonly label: string; readonly at: number; readonly answer: Silence; readonly client: null };
 
 /** The service-specific evaluation of the members' responses: findings about the cluster, and a function that gives each member's health. */
-export interface Assessment<Member> extends Omit<ServiceSeen, 'members'> {
+export interface Assessment<Member> extends Omit<ObservedService, 'members'> {
   /** Called only for members that responded. `index` is the member's position in the observation. */
   readonly answerOf: (member: Member, index: number) => MemberAnswer | MemberSilence;
 }

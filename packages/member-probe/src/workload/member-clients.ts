@@ -1,4 +1,4 @@
-import { untilAborted } from '../ask/until-aborted.js';
+import { awaitUnlessAborted } from '../ask/until-aborted.js';
 
 /** A connected client, or the reason why connecting failed. After such a failure, the request is known not to have been sent. */
 export type ClientOrError<Client> =
@@ -20,7 +20,7 @@ export class MemberClients<Client> {
   async client(signal: AbortSignal): Promise<ClientOrError<Client>> {
     const current = (this.#current ??= this.#open());
     try {
-      return { kind: 'client', client: await untilAborted(current, signal) };
+      return { kind: 'client', client: await awaitUnlessAborted(current, signal) };
     } catch (error) {
       return { kind: 'none', because: String(error) };
     }

@@ -6,7 +6,7 @@ import { connect, type ConnectionOptions, type TLSSocket } from 'node:tls';
 const handshakeMs = 3_000;
 
 /** Starts TLS on a connection. Rejects if the handshake or the certificate check fails. */
-export async function overTls(socket: Duplex, options: ConnectionOptions): Promise<TLSSocket> {
+export async function startTls(socket: Duplex, options: ConnectionOptions): Promise<TLSSocket> {
   const secured = connect({ ...options, socket });
   try {
     await once(secured, 'secureConnect', { signal: AbortSignal.timeout(handshakeMs) });

@@ -1,4 +1,4 @@
-import { clientCache, memberRoute, passwordLogin } from '@moult/member-probe/internal';
+import { clientCache, resolveMemberRoute, readPasswordLogin } from '@moult/member-probe/internal';
 import type { ClusterConnection } from '@moult/service';
 import { type MemberOptions, MongoMember } from './member.js';
 
@@ -27,9 +27,9 @@ export function memberOf(
   node: string,
   user: User | 'anonymous' = 'moult',
 ): MongoMember {
-  const route: MemberOptions['route'] = () => memberRoute(connection, node, port);
+  const route: MemberOptions['route'] = () => resolveMemberRoute(connection, node, port);
   const login: MemberOptions['login'] = async () =>
-    user === 'anonymous' ? undefined : passwordLogin(connection, user);
+    user === 'anonymous' ? undefined : readPasswordLogin(connection, user);
   const addresses = connection.serviceAddresses;
   return cached(connection, `${user} ${node}`, () => new MongoMember({ node, addresses, route, login }));
 }

@@ -1,5 +1,5 @@
 import { aboutToSend, type CallOptions, MemberUnreadable, withinDeadline } from '@moult/member-probe';
-import { type Asked, type ConnectionOptions, MemberSession } from '@moult/member-probe/internal';
+import { type MemberRequest, type ConnectionOptions, MemberSession } from '@moult/member-probe/internal';
 import type { Document, MongoClient } from 'mongodb';
 import { z } from 'zod';
 import { MongoRefused } from './refusal.js';
@@ -111,7 +111,7 @@ async function createClient(path: string, { login, poolSize = 4 }: MemberOptions
 
 async function send(
   client: MongoClient,
-  asked: Asked,
+  asked: MemberRequest,
   { database = 'admin', send: command }: Command<unknown>,
   limits: CallOptions & { readonly signal: AbortSignal },
 ): Promise<Document> {
@@ -132,7 +132,7 @@ const serverError = z.object({
   message: z.string(),
 });
 
-function refusalOf(asked: Asked, error: unknown): MongoRefused | null {
+function refusalOf(asked: MemberRequest, error: unknown): MongoRefused | null {
   const { data } = serverError.safeParse(error);
   return data === undefined ? null : new MongoRefused(asked, data.code, data.message);
 }

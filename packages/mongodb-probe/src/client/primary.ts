@@ -24,7 +24,7 @@ export async function findPrimary(
 }
 
 /** A client of the cluster's primary. `others` are further nodes that may be the primary. */
-export async function primaryOf(
+export async function connectToPrimary(
   connection: ClusterConnection,
   user: User | 'anonymous',
   others: readonly string[] = [],

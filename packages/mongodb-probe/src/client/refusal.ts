@@ -1,5 +1,5 @@
 import { MemberRefused } from '@moult/member-probe';
-import type { Asked, Heard } from '@moult/member-probe/internal';
+import type { MemberRequest, Heard } from '@moult/member-probe/internal';
 
 /** The error codes that Moult acts on: https://www.mongodb.com/docs/manual/reference/error-codes/ */
 export const codes = {
@@ -18,7 +18,7 @@ export class MongoRefused extends MemberRefused {
   override readonly name: string = 'MongoRefused';
   readonly code: number;
 
-  constructor(asked: Asked, code: number, message: string) {
+  constructor(asked: MemberRequest, code: number, message: string) {
     super(asked, message);
     this.code = code;
   }

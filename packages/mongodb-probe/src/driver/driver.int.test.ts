@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { until, Ways } from '@moult/member-fixture';
+import { pollUntil, FaultyRoutes } from '@moult/member-fixture';
 import { driverConformance, type Subject } from '@moult/rolling-upgrade/conformance';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { memberOf } from '../client/connect.js';
@@ -11,7 +11,7 @@ describe('the driver conforms, with three members of 8.0:', () => {
   let subject: Subject;
   beforeAll(async () => {
     set = await ReplicaSet.create('8.0.23');
-    const ways = new Ways();
+    const ways = new FaultyRoutes();
     const { nodes, connection } = set;
     const connect = (node: string) => Promise.resolve(memberOf(connection, ways.endOf(node)));
     subject = {
@@ -45,7 +45,7 @@ describe('the driver conforms, with three members of 8.0:', () => {
         }
         await sleep(entries * 25);
         const { primary } = await set.roles();
-        await until('the lag', async () => {
+        await pollUntil('the lag', async () => {
           const [ahead, behind] = await Promise.all([set.answer(primary), set.answer(node)]);
           return ahead && behind && Number(ahead.appliedIndex) - Number(behind.appliedIndex) > entries * 0.6
             ? true

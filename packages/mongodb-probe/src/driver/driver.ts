@@ -29,7 +29,7 @@ export function mongodbDriver(options: MongodbDriverOptions): ServiceDriver {
   return driverFrom(context, {
     observer: mongodbObserver(context),
     leadership: {
-      claim: primaryView,
+      claim: readPrimaryView,
       transfer: (primary, to, limits) => stepDown(context, primary, to, limits),
       confirmedBy: 'new-leader',
     },
@@ -44,7 +44,10 @@ export function mongodbDriver(options: MongodbDriverOptions): ServiceDriver {
 }
 
 /** The member's view of its replica set, or null unless it is the primary. */
-export async function primaryView(member: MongoMember, limits: CallOptions): Promise<ReplicaSetView | null> {
+export async function readPrimaryView(
+  member: MongoMember,
+  limits: CallOptions,
+): Promise<ReplicaSetView | null> {
   const view = await readReplicaSet(member, limits);
   return view.state === 'PRIMARY' ? view : null;
 }
@@ -84,7 +87,7 @@ async function stepDown(
 /** Waits until the successor is primary. The old primary asks it to stand for election at once, and it usually wins within 100 ms. */
 async function awaitPrimary(successor: MongoMember, limits: Limits): Promise<void> {
   for (let tries = 0; tries < 20; tries += 1) {
-    if ((await primaryView(successor, limits).catch(() => null)) !== null) return;
+    if ((await readPrimaryView(successor, limits).catch(() => null)) !== null) return;
     await sleep(100, undefined, { signal: limits.signal });
   }
 }

@@ -5,7 +5,7 @@ import {
   defaultSettings,
   type MemberProblem,
   type ProblemKind,
-  type ServiceSeen,
+  type ObservedService,
   type UnsafeSetting,
 } from '@moult/rolling-upgrade/internal';
 import { type ConfiguredMember, positionMs, type ReplicaSetView, votersOf } from '../client/replica-set.js';
@@ -67,7 +67,7 @@ export function findDelayMs({ name, members }: MemberFacts): number {
 }
 
 /** The findings about the replica set as a whole: unsafe settings, warnings and the oplog window. */
-export function clusterFindings(all: readonly MemberFacts[]): Omit<ServiceSeen, 'members'> {
+export function clusterFindings(all: readonly MemberFacts[]): Omit<ObservedService, 'members'> {
   const view = all.find(({ state }) => state === 'PRIMARY') ?? all[0];
   if (view === undefined) return { guard: { kind: 'not-needed' }, unsafe: [] };
   const compatibility = [...new Set(all.flatMap((one) => one.compatibility))].toSorted(byAge);

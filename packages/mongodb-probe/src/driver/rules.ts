@@ -1,6 +1,6 @@
 import { readVersion } from '@moult/member-probe';
 import type { ServiceRules } from '@moult/rolling-upgrade';
-import type { Ruling, ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { Ruling, ObservedService } from '@moult/rolling-upgrade/internal';
 
 /** The election timeout of the replica sets that Moult creates (ms). MongoDB's default is twice as long. */
 export const electionTimeoutMs = 5_000;
@@ -32,7 +32,7 @@ export function byAge(one: string, other: string): number {
 }
 
 /** The version rules, and the traits of the observed replica set. */
-export function mongodbRules(seen: Pick<ServiceSeen, 'electionTimeoutMs'>): ServiceRules {
+export function mongodbRules(seen: Pick<ObservedService, 'electionTimeoutMs'>): ServiceRules {
   return {
     traits: {
       name: 'mongodb',

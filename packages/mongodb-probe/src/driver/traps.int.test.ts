@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { until } from '@moult/member-fixture';
+import { pollUntil } from '@moult/member-fixture';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { memberOf } from '../client/connect.js';
 import { readFacts } from './observer.js';
@@ -124,7 +124,7 @@ it('an arbiter is unsafe, and so is a member of a sharded cluster', async () => 
   });
   await set.stop(shard);
   await set.start(shard, '7.0.34', ['--shardsvr', '--port', '27017']);
-  const unsafe = await until('two findings', async () => {
+  const unsafe = await pollUntil('two findings', async () => {
     const seen = await set.look();
     return seen.unsafe.length === 2 ? seen.unsafe : null;
   });

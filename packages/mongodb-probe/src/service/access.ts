@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { secretOf } from '@moult/member-probe/internal';
+import { readSecret } from '@moult/member-probe/internal';
 import { readAuthorityEnd } from '@moult/member-probe/internal/certificates';
 import type {
   AccessGrant,
@@ -13,7 +13,7 @@ import { z } from 'zod';
 import { port, secretNames } from '../client/connect.js';
 import { keyStore } from '../client/keys.js';
 import { acknowledged, type Login, majority } from '../client/member.js';
-import { primaryOf } from '../client/primary.js';
+import { connectToPrimary } from '../client/primary.js';
 import { newPassword } from './secrets.js';
 
 /** An operator-only secret `database-NAME` holds the name of that application's database. */
@@ -35,7 +35,7 @@ export async function createApplicationUser(
     customData: { moultApplication: name },
     writeConcern: majority,
   };
-  await (await primaryOf(connection, 'admin')).run({ send, reply: acknowledged });
+  await (await connectToPrimary(connection, 'admin')).run({ send, reply: acknowledged });
   return login;
 }
 
@@ -48,11 +48,11 @@ const logins: ApplicationLogins = {
   readPrefix: (database) => database,
   list: async ({ reach }) => {
     const send = { usersInfo: 1, filter: { 'customData.moultApplication': { $type: 'string' } } };
-    const { users } = await (await primaryOf(reach, 'admin')).run({ send, reply: usersReply });
+    const { users } = await (await connectToPrimary(reach, 'admin')).run({ send, reply: usersReply });
     return users.map(({ user, customData }) => ({ id: user, application: customData.moultApplication }));
   },
   revoke: async (context, revoked) => {
-    const admin = await primaryOf(context.reach, 'admin');
+    const admin = await connectToPrimary(context.reach, 'admin');
     // MongoDB refuses to drop a user that does not exist.
     for (const { id } of await logins.list(context))
       if (revoked.some((one) => one.id === id))
@@ -66,9 +66,10 @@ export const access: ApplicationAccess = {
   enable: () => Promise.resolve({ kind: 'unchanged' }),
   membersEnd: readAuthorityEnd,
   logins,
-  list: async (operators) => [...(await databases(operators))].map(([name, one]) => grantOf(name, one)),
+  list: async (operators) =>
+    [...(await listApplicationDatabases(operators))].map(([name, one]) => grantOf(name, one)),
   issue: async ({ reach, operators, description }, { name, prefix, daysSaid }) => {
-    const granted = (await databases(operators)).get(name);
+    const granted = (await listApplicationDatabases(operators)).get(name);
     const database = prefix ?? granted ?? name;
     if (daysSaid === true) return refused('--days: a MongoDB password does not expire.');
     if (!/^[\w-]{1,63}$/.test(database) || reservedDatabases.includes(database.toLowerCase()))
@@ -84,14 +85,14 @@ export const access: ApplicationAccess = {
     const addresses = description.nodes.map(({ serviceAddress }) => `${serviceAddress}:${String(port)}`);
     const options = `replicaSet=${description.cluster}&authSource=admin&tls=true`;
     const files = {
-      'ca.pem': await secretOf(reach, secretNames.ca),
+      'ca.pem': await readSecret(reach, secretNames.ca),
       uri: `mongodb://${username}:${password}@${addresses.join(',')}/${database}?${options}`,
     };
     return { kind: 'issued', grant: grantOf(name, database), login: username, files, addresses };
   },
   end: async (context, name) => {
     const { operators } = context;
-    if (!(await databases(operators)).has(name))
+    if (!(await listApplicationDatabases(operators)).has(name))
       return refused('No application has access under this name.', { command: 'access', args: 'list' });
     const own = (await logins.list(context)).filter(({ application }) => application === name);
     await context.recordRevocation?.(own.map(({ id }) => id));
@@ -102,7 +103,7 @@ export const access: ApplicationAccess = {
 };
 
 /** Database names by application. */
-async function databases(operators: SecretStore): Promise<ReadonlyMap<string, string>> {
+async function listApplicationDatabases(operators: SecretStore): Promise<ReadonlyMap<string, string>> {
   const names = (await operators.list()).filter((name) => name.startsWith(grantPrefix));
   return new Map(
     [...(await operators.read(names))].map(([name, one]) => [name.slice(grantPrefix.length), one]),

@@ -1,4 +1,4 @@
-import { secretOf } from '@moult/member-probe/internal';
+import { readSecret } from '@moult/member-probe/internal';
 import type { BackupSupport, RestoreContext } from '@moult/service';
 import { memberOf, secretNames, users } from '../client/connect.js';
 import { acknowledged, type MongoMember } from '../client/member.js';
@@ -7,7 +7,7 @@ import { compatibilityFact, opensOlderData } from '../driver/rules.js';
 import { grantPrefix } from './access.js';
 import { configReply, moveMembers } from './member-settings.js';
 import { readPosition } from './recovery.js';
-import { internalClients, setPassword } from './rotation.js';
+import { createInternalClients, setPassword } from './rotation.js';
 
 /** The deadline for flushing data to disk before a volume snapshot (ms). A checkpoint of a large cache can take minutes. */
 const flushMs = 600_000;
@@ -41,11 +41,11 @@ mv -T ${volume}/mongodb.restored ${volume}/mongodb`,
   afterRestore: 'Restart the clients: drivers reject a primary from an earlier election.',
   repairLogins: async (context) => {
     const { reach } = context;
-    const members = await internalClients(context);
+    const members = await createInternalClients(context);
     if (members[0] !== undefined) await adoptAddresses(members[0], context);
     const primary = await findPrimary(members);
     for (const user of users)
-      await setPassword(primary, user, await secretOf(reach, secretNames.password(user)));
+      await setPassword(primary, user, await readSecret(reach, secretNames.password(user)));
   },
 };
 

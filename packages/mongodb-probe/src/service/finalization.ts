@@ -1,12 +1,12 @@
 import { contextOf } from '@moult/member-probe';
-import { atLeader, findLeader, outcomeOfError, reasonOf } from '@moult/member-probe/internal';
+import { runAtLeader, findLeader, outcomeOfError, reasonOf } from '@moult/member-probe/internal';
 import { done } from '@moult/rolling-upgrade';
 import type { Finalization } from '@moult/service';
 import { memberOf } from '../client/connect.js';
 import { acknowledged } from '../client/member.js';
 import { isTransient } from '../client/refusal.js';
 import { readCompatibility, readVersion } from '../client/server.js';
-import { primaryView } from '../driver/driver.js';
+import { readPrimaryView } from '../driver/driver.js';
 import { byAge, compatibilityFact, seriesOf } from '../driver/rules.js';
 
 /** Raises the feature compatibility version to the series that the members run. */
@@ -30,10 +30,10 @@ export const finalization: Finalization = {
       1,
     );
     const rules = {
-      find: (signal: AbortSignal) => findLeader(context, signal, primaryView),
+      find: (signal: AbortSignal) => findLeader(context, signal, readPrimaryView),
       outcomeOf: (error: unknown) => outcomeOfError(error, isTransient),
     };
-    return atLeader(context, call, rules, async (primary, limits) => {
+    return runAtLeader(context, call, rules, async (primary, limits) => {
       // Safety rule: verify every member's version before raising the feature compatibility version. MongoDB does not check this, and would
       // cut off a member that still runs the old version.
       for (const { name } of primary.members) {

@@ -1,10 +1,10 @@
-import { secretOf } from '@moult/member-probe/internal';
+import { readSecret } from '@moult/member-probe/internal';
 import type { ClusterConnection, ClusterLayout } from '@moult/service';
 import type { Document } from 'mongodb';
 import { memberOf, port, secretNames, type User } from '../client/connect.js';
 import { keyStore } from '../client/keys.js';
 import { acknowledged, majority, type MongoMember } from '../client/member.js';
-import { hello, primaryOf } from '../client/primary.js';
+import { hello, connectToPrimary } from '../client/primary.js';
 import { codes, hasCode } from '../client/refusal.js';
 import { nodeTag } from '../client/replica-set.js';
 import { electionTimeoutMs } from '../driver/rules.js';
@@ -46,7 +46,7 @@ export async function initialize(connection: ClusterConnection, layout: ClusterL
   // Safety rule: never initiate a second replica set if any member already belongs to one.
   if (replies.every(({ setName }) => setName === undefined))
     await members[0]?.run({ send: { replSetInitiate: configurationOf(layout) }, reply: acknowledged });
-  const admin = await primaryOf(connection, 'admin');
+  const admin = await connectToPrimary(connection, 'admin');
   try {
     await admin.run(hello);
   } catch (error) {
@@ -66,7 +66,7 @@ export async function createUser(
   if (user !== 'admin') await create(primary, { createRole: user, privileges: privileges[user], roles: [] });
   await create(primary, {
     createUser: user,
-    pwd: await secretOf(connection, secretNames.password(user)),
+    pwd: await readSecret(connection, secretNames.password(user)),
     roles: [user === 'admin' ? 'root' : user],
     mechanisms: ['SCRAM-SHA-256'],
   });

@@ -1,11 +1,11 @@
-import { memberRoute, passwordLogin, secretOf, tryLogin } from '@moult/member-probe/internal';
+import { resolveMemberRoute, readPasswordLogin, readSecret, tryLogin } from '@moult/member-probe/internal';
 import type { ClusterConnection, LoginSupport, LoginUse } from '@moult/service';
 import { port, secretNames, type User, users } from '../client/connect.js';
 import { MongoMember } from '../client/member.js';
 import { findPrimary, hello } from '../client/primary.js';
 import { codes, hasCode } from '../client/refusal.js';
 import { createUser } from './initialize.js';
-import { internalClients, setPassword } from './rotation.js';
+import { createInternalClients, setPassword } from './rotation.js';
 
 const uses: Readonly<Record<User, readonly LoginUse[]>> = {
   moult: ['health'],
@@ -25,11 +25,11 @@ export const logins: LoginSupport = {
       })),
     ),
   reset: async (context) => {
-    const primary = await findPrimary(await internalClients(context));
+    const primary = await findPrimary(await createInternalClients(context));
     for (const user of users.filter((one) => context.users.includes(one))) {
       // The user may have been dropped.
       await createUser(context.reach, primary, user);
-      await setPassword(primary, user, await secretOf(context.reach, secretNames.password(user)));
+      await setPassword(primary, user, await readSecret(context.reach, secretNames.password(user)));
     }
   },
 };
@@ -38,8 +38,8 @@ export const logins: LoginSupport = {
 function isAccepted(reach: ClusterConnection, node: string, user: User): Promise<boolean> {
   const member = new MongoMember({
     node,
-    route: () => memberRoute(reach, node, port),
-    login: () => passwordLogin(reach, user),
+    route: () => resolveMemberRoute(reach, node, port),
+    login: () => readPasswordLogin(reach, user),
   });
   return tryLogin(member.run(hello), (error) => hasCode(error, codes.authenticationFailed));
 }

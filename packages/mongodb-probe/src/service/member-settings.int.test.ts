@@ -7,7 +7,7 @@ import { backup } from './backup.js';
 import { configReply } from './member-settings.js';
 import { rebuild } from './rebuild.js';
 
-const patience = { timeout: 90_000, interval: 500 };
+const polling = { timeout: 90_000, interval: 500 };
 
 /** These tags replace Moult's own, as `members[2].tags = …` does in the shell. */
 const reporting = { hidden: true, priority: 0, tags: { use: 'reporting' } };
@@ -48,7 +48,7 @@ test('a hidden member stays healthy and hidden through a rebuild, and a restore 
   for (const node of copy.nodes) await copy.start(node, '8.0.23');
   const secrets = memorySecrets(copy.secrets);
   const context = { reach: copy.connection, description: copy.layout, secrets, saved: new Map() };
-  await vi.waitFor(() => backup.repairLogins(context as unknown as RestoreContext), patience);
+  await vi.waitFor(() => backup.repairLogins(context as unknown as RestoreContext), polling);
   await expectReporting(copy, name);
   expect(
     await copy.run((await copy.roles()).primary, { distinct: 'orders', key: '_id' }, 'shop'),
@@ -66,7 +66,7 @@ test('a delayed member without a vote is healthy, and agrees with the others', a
     const [ahead, behind] = [await set.answer(primary), await set.answer(name)];
     return Number(ahead?.appliedIndex) - Number(behind?.appliedIndex);
   };
-  await expect.poll(measureLag, patience).toBeGreaterThan(defaultSettings.maxLag);
+  await expect.poll(measureLag, polling).toBeGreaterThan(defaultSettings.maxLag);
   await set.settled();
   expect(await set.answer(name)).toMatchObject({ healthy: true, isNonVoter: true, mayLead: false });
 }, 240_000);

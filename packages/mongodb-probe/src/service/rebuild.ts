@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Rebuild, RebuildContext } from '@moult/service';
 import { acknowledged } from '../client/member.js';
-import { primaryOf } from '../client/primary.js';
+import { connectToPrimary } from '../client/primary.js';
 import {
   configReply,
   type Member,
@@ -35,7 +35,7 @@ export async function reconfigure(
   { connection, node }: RebuildContext,
   change: (members: readonly Member[], node: RebuildContext['node']) => readonly Member[],
 ): Promise<void> {
-  const primary = await primaryOf(connection, 'admin', [node.name]);
+  const primary = await connectToPrimary(connection, 'admin', [node.name]);
   const { config } = await primary.run({ send: { replSetGetConfig: 1 }, reply: configReply }, limits);
   const members = change(config.members, node);
   if (isDeepStrictEqual(members, config.members)) return;

@@ -2,7 +2,7 @@ import { createCertificateResize } from '@moult/member-probe/internal/certificat
 import { defaultSettings } from '@moult/rolling-upgrade/internal';
 import type { RebuildContext, Resize } from '@moult/service';
 import { memberOf } from '../client/connect.js';
-import { primaryOf } from '../client/primary.js';
+import { connectToPrimary } from '../client/primary.js';
 import { positionMs, readReplicaSet, votersOf } from '../client/replica-set.js';
 import { dropMember } from './member-settings.js';
 import { rebuild, reconfigure, setMember } from './rebuild.js';
@@ -24,7 +24,7 @@ export const resize: Resize = {
 /** Safety rule: MongoDB would give a vote to a member in any state. */
 async function requireCaughtUp({ connection, node }: RebuildContext): Promise<void> {
   const limits = { deadlineMs: 3_000 };
-  const primary = await readReplicaSet(await primaryOf(connection, 'moult', [node.name]), limits);
+  const primary = await readReplicaSet(await connectToPrimary(connection, 'moult', [node.name]), limits);
   // A repeated call must succeed. On an idle cluster, the promotion's own oplog entry makes the member seem far behind for a moment.
   if (votersOf(primary).includes(node.name)) return;
   const { state, appliedIndex } = await readReplicaSet(memberOf(connection, node.name), limits);

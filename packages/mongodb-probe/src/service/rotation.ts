@@ -1,4 +1,4 @@
-import { tlsRoute } from '@moult/member-probe/internal';
+import { resolveTlsRoute } from '@moult/member-probe/internal';
 import { createExpirySupport, createServerRotation } from '@moult/member-probe/internal/certificates';
 import type { AccessContext, CertificateSupport, PasswordRotation, Rotation } from '@moult/service';
 import { port, secretNames, type User, users } from '../client/connect.js';
@@ -22,7 +22,7 @@ export const certificates: CertificateSupport = createExpirySupport(rotation, 'm
 export const passwords: PasswordRotation = {
   names: users.map(secretNames.password),
   change: async (context) => {
-    const primary = await findPrimary(await internalClients(context));
+    const primary = await findPrimary(await createInternalClients(context));
     for (const user of users) {
       const name = secretNames.password(user);
       await setPassword(primary, user, context.next(name));
@@ -38,7 +38,10 @@ export async function setPassword(primary: MongoMember, user: User, pwd: string)
 }
 
 /** Creates clients that log in with the replica set's key file, as members do, and so work whichever passwords the data has. */
-export async function internalClients({ reach, secrets }: AccessContext): Promise<readonly MongoMember[]> {
+export async function createInternalClients({
+  reach,
+  secrets,
+}: AccessContext): Promise<readonly MongoMember[]> {
   const file = (await secrets.read([secretNames.keyFile])).get(secretNames.keyFile) ?? '';
   // During a rotation the file lists two keys, and all members accept the first.
   const password =
@@ -51,7 +54,7 @@ export async function internalClients({ reach, secrets }: AccessContext): Promis
     (node) =>
       new MongoMember({
         node,
-        route: async () => tlsRoute(reach, { node, port }, await reach.forward(node, port)),
+        route: async () => resolveTlsRoute(reach, { node, port }, await reach.forward(node, port)),
         login: () => Promise.resolve(login),
       }),
   );

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { until } from '@moult/member-fixture';
+import { pollUntil } from '@moult/member-fixture';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { call, ReplicaSet } from '../test-support/replica-set.js';
 import { finalization } from './finalization.js';
@@ -37,7 +37,7 @@ describe('from 7.0 to 8.0, with real servers', () => {
   it('does not finalize while a member runs the old version or is down', async () => {
     const { primary } = await set.roles();
     await set.replace(first, '8.0.23');
-    await until('the step-down', async () =>
+    await pollUntil('the step-down', async () =>
       (await set.driver.transferLeadership(primary, first, call())).kind === 'done' ? true : null,
     );
     await set.replace(primary, '8.0.23');

@@ -1,7 +1,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { until } from '@moult/member-fixture';
+import { pollUntil } from '@moult/member-fixture';
 import type { ClusterConnection } from '@moult/service';
 import { MongoClient } from 'mongodb';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -50,12 +50,12 @@ describe('a new replica set of five', () => {
   });
 
   it('reports a wrong password as denied access, and a wrong certificate as unreachable', async () => {
-    const look = async (change: Partial<ClusterConnection>) =>
+    const observe = async (change: Partial<ClusterConnection>) =>
       memberOf({ ...set.connection, ...change }, 'mongodb-0').run({ send: { ping: 1 }, reply: acknowledged });
     const secrets = () => Promise.resolve(new Map([...set.secrets, ['password-moult', 'wrong']]));
-    await expect(look({ secrets })).rejects.toMatchObject({ heard: 'no-rights' });
+    await expect(observe({ secrets })).rejects.toMatchObject({ heard: 'no-rights' });
     const forward = () => set.connection.forward('mongodb-1', port);
-    await expect(look({ forward })).rejects.toThrow(/does not match certificate/);
+    await expect(observe({ forward })).rejects.toThrow(/does not match certificate/);
   });
 
   it('stores test values, which each member reads from its own copy', async () => {
@@ -146,7 +146,7 @@ describe('a new replica set of five', () => {
     await set.eraseData(empty);
     await set.start(empty, '7.0.34');
     const ask = () => memberOf(set.connection, empty, 'anonymous').run(hello);
-    await until('its start', () => ask().catch(() => null));
+    await pollUntil('its start', () => ask().catch(() => null));
     const nodes = [empty, primary].map((name) => ({ name, zone: 'a', serviceAddress: set.address(name) }));
     await initialize(set.connection, { ...set.layout, nodes });
     expect((await ask()).setName).toBeUndefined();

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { reasonOf, tlsRoute } from '@moult/member-probe/internal';
-import { untilAborted } from '@moult/member-probe/internal/workload';
+import { reasonOf, resolveTlsRoute } from '@moult/member-probe/internal';
+import { awaitUnlessAborted } from '@moult/member-probe/internal/workload';
 import type { Answer, Found, KvTarget, QuorumProbe, Workload, WorkloadConnection } from '@moult/service';
 import type { Document } from 'mongodb';
 import { z } from 'zod';
@@ -40,7 +40,7 @@ class Application {
     const member = (node: string): MongoMember =>
       new MongoMember({
         node,
-        route: () => tlsRoute(connection, { node, port }, () => application.dial(node, port)),
+        route: () => resolveTlsRoute(connection, { node, port }, () => application.dial(node, port)),
         login: () => Promise.resolve({ username, password }),
         poolSize,
       });
@@ -61,12 +61,12 @@ class Application {
       const forget = (): void => {
         if (this.#primary === search) this.#primary = undefined;
       };
-      const primary = await untilAborted(search, signal).catch(() => null);
+      const primary = await awaitUnlessAborted(search, signal).catch(() => null);
       if (signal.aborted) return { kind: 'failed', because: 'the replica set has no primary' };
       if (primary !== null) {
         // On abort, stop waiting but do not cancel the command. The library would close its connection, and on a busy host the new logins
         // would delay the next commands too.
-        const sent = untilAborted(primary.run({ database, ...command }), signal);
+        const sent = awaitUnlessAborted(primary.run({ database, ...command }), signal);
         const answer = await answerOf(sent, 'find' in command.send ? 'failed' : 'unknown');
         if (answer.kind !== 'ok') forget();
         return answer;

@@ -4,9 +4,9 @@ import { cp, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { until } from '@moult/member-fixture';
+import { pollUntil } from '@moult/member-fixture';
 import type { MemberAnswer, ServiceDriver } from '@moult/rolling-upgrade';
-import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedService } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection, ClusterLayout } from '@moult/service';
 import type { Document } from 'mongodb';
 import { z } from 'zod';
@@ -63,7 +63,7 @@ export class ReplicaSet implements AsyncDisposable {
           () => true,
           (error: unknown) => ((problem = error), null),
         );
-      await until('the users', attempt).catch(() => Promise.reject(problem as Error));
+      await pollUntil('the users', attempt).catch(() => Promise.reject(problem as Error));
       await set.settled();
       return set;
     } catch (error) {
@@ -166,7 +166,7 @@ export class ReplicaSet implements AsyncDisposable {
     await this.run(primary, { replSetReconfig: { ...config, version: config.version + 1, members } });
   }
 
-  look(): Promise<ServiceSeen> {
+  look(): Promise<ObservedService> {
     return this.driver.look(this.nodes);
   }
 
@@ -176,9 +176,9 @@ export class ReplicaSet implements AsyncDisposable {
   }
 
   /** Waits until these members are healthy and have the same data. */
-  async settled(nodes: readonly string[] = this.nodes): Promise<ServiceSeen> {
-    let seen: ServiceSeen | undefined;
-    return until('healthy members', async () => {
+  async settled(nodes: readonly string[] = this.nodes): Promise<ObservedService> {
+    let seen: ObservedService | undefined;
+    return pollUntil('healthy members', async () => {
       seen = await this.look();
       const digests = seen.members
         .filter(({ node }) => nodes.includes(node))
@@ -188,7 +188,7 @@ export class ReplicaSet implements AsyncDisposable {
   }
 
   async roles(): Promise<{ readonly primary: string; readonly secondaries: readonly [string, string] }> {
-    const primary = await until('a primary', async () => {
+    const primary = await pollUntil('a primary', async () => {
       const { members } = await this.look();
       return (
         members.find(({ node, answer }) => answer.kind === 'answered' && answer.leader === node)?.node ?? null

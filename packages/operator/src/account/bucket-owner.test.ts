@@ -8,7 +8,7 @@ import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } fro
 import { withAccount } from '../adopted/cluster/account.js';
 import { neverInterrupted } from '../program/interrupts.js';
 import { runPreflightChecks } from '../provisioned/commands/preflight.js';
-import { setup } from '../provisioned/commands/setup.js';
+import { setUpAccount } from '../provisioned/commands/setup.js';
 import { openSession, type SessionOptions } from '../provisioned/session/open-session.js';
 import { Terraform } from '../provisioned/terraform/terraform.js';
 import { awsClients } from '../testing/aws-clients.js';
@@ -64,12 +64,12 @@ function openAws(owner: string, { deniesHead = false } = {}) {
 }
 
 function sessionOptions(cloud: CloudAccess, settings: object): SessionOptions {
-  const { config, release, typed } = recordedSession().session;
+  const { config, release, hints } = recordedSession().session;
   return {
     config: { ...config, stateBucket: 'state', ...settings },
     release,
     cloud,
-    typed,
+    hints,
     lifetime: { kind: 'lasting' },
     environment: {},
     say: () => undefined,
@@ -87,8 +87,8 @@ async function writeAsCreated(cloud: CloudAccess, settings: object = {}): Promis
 async function writeAsAdopted(cloud: CloudAccess, settings: object = {}): Promise<void> {
   vi.spyOn(commandSetup, 'withCloud').mockImplementation((_, work) => work(cloud, neverInterrupted()));
   const options = { region: 'eu-central-1', stateBucket: 'state', ...settings };
-  const { typed } = recordedSession().session;
-  await withAccount({ options, typed, environment: {}, services: [] }, async ({ clients }) => {
+  const { hints } = recordedSession().session;
+  await withAccount({ options, hints, environment: {}, services: [] }, async ({ clients }) => {
     await clients.s3.send(write());
     return 0;
   });
@@ -128,7 +128,7 @@ test("infra-setup refuses another account's bucket before Terraform runs", async
   const init = vi.spyOn(Terraform.prototype, 'init').mockRejectedValue(new Error('Terraform ran'));
   const { cloud } = openAws(other);
   const parts = { cloud, region: 'eu-central-1', home: '/nowhere', say: () => undefined };
-  await expect(setup({ ...parts, interrupts: neverInterrupted() })).rejects.toMatchObject(refusal);
+  await expect(setUpAccount({ ...parts, interrupts: neverInterrupted() })).rejects.toMatchObject(refusal);
   expect(init).not.toHaveBeenCalled();
 });
 

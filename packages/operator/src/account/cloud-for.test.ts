@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import type { LocalEndpoint } from './cloud-access.js';
-import { cloudFor } from './cloud-for.js';
+import { selectCloud } from './cloud-for.js';
 
 const local = { cloud: 'local', region: 'us-east-1' } as const;
 const cloud = (port: number, region = 'us-east-1'): LocalEndpoint => ({
@@ -11,7 +11,7 @@ const cloud = (port: number, region = 'us-east-1'): LocalEndpoint => ({
 const running = (...clouds: LocalEndpoint[]) => vi.fn(() => Promise.resolve(clouds));
 
 test('the only local cloud of the region is selected, with its keys', async () => {
-  const access = await cloudFor(local, {}, running(cloud(1, 'eu-west-1'), cloud(2)));
+  const access = await selectCloud(local, {}, running(cloud(1, 'eu-west-1'), cloud(2)));
   expect(access).toMatchObject({
     kind: 'local',
     client: { endpoint: 'http://127.0.0.1:2', credentials: { accessKeyId: 'key-2' } },
@@ -20,7 +20,7 @@ test('the only local cloud of the region is selected, with its keys', async () =
 });
 
 test('if no local cloud is running, the error names the command that starts one', async () => {
-  await expect(cloudFor(local, {}, running(cloud(1, 'eu-west-1')))).rejects.toMatchObject({
+  await expect(selectCloud(local, {}, running(cloud(1, 'eu-west-1')))).rejects.toMatchObject({
     message:
       'This user has no local cloud in us-east-1. To use one that runs under sudo, set the variables that it printed.',
     next: 'npx @moult/local-cloud up',
@@ -28,17 +28,17 @@ test('if no local cloud is running, the error names the command that starts one'
 });
 
 test('several local clouds are refused as ambiguous', async () => {
-  await expect(cloudFor(local, {}, running(cloud(1), cloud(2)))).rejects.toThrow(
+  await expect(selectCloud(local, {}, running(cloud(1), cloud(2)))).rejects.toThrow(
     '2 local clouds are running in us-east-1. To select one, set AWS_ENDPOINT_URL',
   );
 });
 
 test('an explicit endpoint takes precedence, and no local cloud is searched for on AWS', async () => {
-  const look = running();
+  const observe = running();
   const environment = { AWS_ENDPOINT_URL: 'http://127.0.0.1:9' };
-  expect(await cloudFor(local, environment, look)).toMatchObject({
+  expect(await selectCloud(local, environment, observe)).toMatchObject({
     client: { endpoint: 'http://127.0.0.1:9' },
   });
-  expect(await cloudFor({ ...local, cloud: 'aws' }, {}, look)).toMatchObject({ kind: 'aws' });
-  expect(look).not.toHaveBeenCalled();
+  expect(await selectCloud({ ...local, cloud: 'aws' }, {}, observe)).toMatchObject({ kind: 'aws' });
+  expect(observe).not.toHaveBeenCalled();
 });

@@ -7,10 +7,10 @@ import { accessFrom, accessTo, type CloudAccess, type LocalEndpoint } from './cl
  * Selects the cloud for a command. `AWS_ENDPOINT_URL` takes precedence; otherwise `local` means the only local cloud running in the region.
  * @throws {CommandFailed} if none or several are running.
  */
-export async function cloudFor(
+export async function selectCloud(
   { cloud, region }: Pick<Config, 'cloud' | 'region'>,
   environment: Readonly<Record<string, string | undefined>>,
-  running: () => Promise<readonly LocalEndpoint[]> = runningHere,
+  running: () => Promise<readonly LocalEndpoint[]> = listLocalClouds,
 ): Promise<CloudAccess> {
   if (cloud === 'aws' || variable(environment, 'AWS_ENDPOINT_URL') !== undefined)
     return accessFrom(environment, region);
@@ -35,7 +35,7 @@ export async function cloudFor(
  * Lists the local clouds running on this machine. `@moult/local-cloud` is imported lazily, because loading it would take half of a
  * command's startup time.
  */
-async function runningHere(): Promise<readonly LocalEndpoint[]> {
-  const { runningClouds } = await import('@moult/local-cloud/internal');
-  return runningClouds();
+async function listLocalClouds(): Promise<readonly LocalEndpoint[]> {
+  const { listRunningClouds } = await import('@moult/local-cloud/internal');
+  return listRunningClouds();
 }

@@ -3,12 +3,12 @@ import type { Config } from '../config/config.js';
 import { configFlags } from '../config/flags.js';
 import { loadConfigFile } from '../config/load.js';
 import { mergeConfig } from '../config/merge.js';
-import { lineFrom } from '../program/confirm.js';
+import { promptForLine } from '../program/confirm.js';
 import type { Frontend } from '../program/frontend.js';
 import type { Interrupts } from '../program/interrupts.js';
 import type { CommandHints } from '../render/command-hints.js';
 import type { CloudAccess } from './cloud-access.js';
-import { cloudFor } from './cloud-for.js';
+import { selectCloud } from './cloud-for.js';
 import { withKnownExpiry } from './credentials-expiry.js';
 import { withNext } from './with-next.js';
 
@@ -47,7 +47,7 @@ export async function readSettings({
 export interface CommandStart {
   readonly config: Pick<Config, 'cloud' | 'region'>;
   readonly environment: Readonly<Record<string, string | undefined>>;
-  readonly typed: CommandHints;
+  readonly hints: CommandHints;
   readonly frontend: Frontend;
   /** The cloud to use instead of the one that the settings select. */
   readonly cloud?: CloudAccess | undefined;
@@ -64,12 +64,12 @@ export async function withCloud<Value>(
 ): Promise<Value> {
   const { config, environment, frontend } = start;
   using interrupts = frontend.openInterrupts(start.interrupts === 'unsaid' ? () => undefined : frontend.say);
-  const found = withVariables(start.cloud ?? (await cloudFor(config, environment)), environment);
+  const found = withVariables(start.cloud ?? (await selectCloud(config, environment)), environment);
   try {
     const cloud = start.credentials === undefined ? found : await askForExpiry(found, frontend, interrupts);
     return await work(cloud, interrupts);
   } catch (error) {
-    throw withNext(error, start.typed);
+    throw withNext(error, start.hints);
   }
 }
 
@@ -82,6 +82,6 @@ export function withVariables(cloud: CloudAccess, environment: CommandStart['env
 /** Tries to establish the expiry of temporary credentials, prompting on the terminal if there is one. */
 function askForExpiry(cloud: CloudAccess, frontend: Frontend, { first }: Interrupts): Promise<CloudAccess> {
   const terminal = frontend.terminal(first);
-  const question = terminal.answers ? (text: string) => lineFrom(terminal, `${text} `) : null;
+  const question = terminal.answers ? (text: string) => promptForLine(terminal, `${text} `) : null;
   return withKnownExpiry(cloud, { say: frontend.say, question, now: () => new Date() });
 }

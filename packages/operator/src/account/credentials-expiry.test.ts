@@ -13,10 +13,10 @@ const cloud = (credentials: typeof keys): CloudAccess => ({
 });
 
 /** Runs the expiry prompt with these answers, or without a terminal if they are null. */
-async function known(credentials: typeof keys, typed: readonly string[] | null) {
+async function known(credentials: typeof keys, input: readonly string[] | null) {
   const said: string[] = [];
-  const answers = [...(typed ?? [])];
-  const question = typed === null ? null : () => Promise.resolve(answers.shift() ?? '');
+  const answers = [...(input ?? [])];
+  const question = input === null ? null : () => Promise.resolve(answers.shift() ?? '');
   const access = await withKnownExpiry(cloud(credentials), {
     say: (line) => void said.push(line),
     question,
@@ -32,8 +32,8 @@ test('the expiry of pasted session credentials is prompted for, and applies to t
   expect(said).toEqual(['soon is neither a time like 14:30 nor a duration like 45m']);
 });
 
-test.each([[null], [['']]])('an unknown expiry causes a warning: %j', async (typed) => {
-  const { access, said } = await known(pasted, typed);
+test.each([[null], [['']]])('an unknown expiry causes a warning: %j', async (input) => {
+  const { access, said } = await known(pasted, input);
   expect(access).toEqual(cloud(pasted));
   expect(said).toEqual([expect.stringMatching(/^warning: .*AWS_CREDENTIAL_EXPIRATION/)]);
 });

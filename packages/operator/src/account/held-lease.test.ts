@@ -28,7 +28,7 @@ const who = {
   signal: new AbortController().signal,
   say: () => undefined,
   again: 'npx @moult/infra-v2 upgrade',
-  look: 'npx @moult/infra-v2 status',
+  statusCommand: 'npx @moult/infra-v2 status',
   now: () => now,
 };
 
@@ -67,9 +67,9 @@ const removed: string[] = [];
 /** Test work that removes three items, checking the lease before each, and sleeps before the second. */
 async function removeThree({ still }: HeldLease): Promise<void> {
   removed.length = 0;
-  for (const thing of ['instance', 'subnet', 'vpc']) {
+  for (const resource of ['instance', 'subnet', 'vpc']) {
     await still();
-    removed.push(thing);
+    removed.push(resource);
     now += 61_000;
   }
 }
@@ -80,7 +80,7 @@ test("a process that slept past the lease's expiry removes nothing after a takeo
   await expect(withLease(lease({ renew: byGrace }), who, removeThree)).rejects.toMatchObject({
     exitCode: 3,
     message: 'grace took over; this command makes no further changes.',
-    next: who.look,
+    next: who.statusCommand,
   });
   expect(removed).toEqual(['instance']);
 });

@@ -23,7 +23,7 @@ export interface LeaseHolder {
   /** The command to run again once the lease is free. */
   readonly again: string;
   /** The command that shows the cluster's state after the lease was lost. */
-  readonly look: string;
+  readonly statusCommand: string;
   /** The current time (ms). The clock must keep advancing while the computer sleeps. */
   readonly now: () => number;
   /** The renewal interval (ms). Default: a third of the lease's duration. */
@@ -143,7 +143,12 @@ class Holding {
     const whom =
       by === 'nobody' ? 'the lease has expired, and another run may have taken over' : `${by} took over`;
     this.#lost.abort(
-      CommandFailed.of('overtaken', 3, `${whom}; this command makes no further changes.`, this.#who.look),
+      CommandFailed.of(
+        'overtaken',
+        3,
+        `${whom}; this command makes no further changes.`,
+        this.#who.statusCommand,
+      ),
     );
   }
 }

@@ -1,4 +1,4 @@
-import { parseHostKey, publicKeysOf, SshFailed } from '@moult/aws/internal';
+import { parseHostKey, listPublicKeys, SshFailed } from '@moult/aws/internal';
 import { readTextFile } from '../program/read-text-file.js';
 
 /** Size limit of a key file (MiB). A key has a few kilobytes. */
@@ -19,7 +19,7 @@ export type KeyFile =
 export async function readKeyFile(path: string): Promise<KeyFile> {
   const text = await readTextFile(path, longestKey);
   try {
-    const [publicHalf = ''] = await publicKeysOf({ kind: 'key', privateKey: text });
+    const [publicHalf = ''] = await listPublicKeys({ kind: 'key', privateKey: text });
     return { kind: 'private', privateKey: text, publicHalf };
   } catch (error) {
     if (!(error instanceof SshFailed)) throw error;

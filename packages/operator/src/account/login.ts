@@ -2,7 +2,7 @@ import { homedir } from 'node:os';
 import {
   type Clients,
   findKeyPair,
-  publicKeysOf,
+  listPublicKeys,
   type SshAuth,
   SshFailed,
   variable,
@@ -11,9 +11,9 @@ import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { shellWord } from '../render/shell-word.js';
 import { CommandFailed } from '@moult/service';
 import type { Config } from '../config/config.js';
-import { typedIn } from '../config/sources.js';
+import { nameFlagAndVariable } from '../config/sources.js';
 import { type KeyFile, readKeyFile } from './key-file.js';
-import { sshKeyPaths } from './ssh-config.js';
+import { readSshKeyPaths } from './ssh-config.js';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -26,7 +26,7 @@ export async function loginFor(
   clients: Pick<Clients, 'ec2Reads'>,
   environment: Environment,
 ): Promise<SshAuth> {
-  const file = await identityOf(config, environment);
+  const file = await loadIdentity(config, environment);
   const pair = await findKeyPair(clients.ec2Reads, config.keyPair);
   if (pair === null) {
     throw CommandFailed.of(
@@ -46,7 +46,7 @@ export async function loginToExisting(
   environment: Environment,
 ): Promise<SshAuth> {
   const { keyPair } = config;
-  const file = await identityOf(config, environment);
+  const file = await loadIdentity(config, environment);
   const pair = keyPair === null ? null : await findKeyPair(clients.ec2Reads, keyPair);
   return loginWith({ keyPair: keyPair ?? '', publicKey: pair?.publicKey }, file, environment);
 }
@@ -56,12 +56,12 @@ interface Identity {
   readonly key: KeyFile;
 }
 
-async function identityOf(
+async function loadIdentity(
   { identityFile }: { readonly identityFile?: string },
   environment: Environment,
 ): Promise<Identity | null> {
   const path = identityFile?.replace(/^~(?=\/)/, homeOf(environment));
-  return path === undefined ? null : { path, key: await identityIn(path) };
+  return path === undefined ? null : { path, key: await readIdentityFile(path) };
 }
 
 function homeOf(environment: Environment): string {
@@ -76,7 +76,7 @@ function loginWith(
   const wanted = publicKey?.split(' ').slice(0, 2).join(' ') ?? null;
   const at = { keyPair, wanted, own: socketOf(environment) };
   const home = homeOf(environment);
-  return file === null ? searched(at, home) : given(at, file, home);
+  return file === null ? searchIdentities(at, home) : useConfiguredIdentity(at, file, home);
 }
 
 /** The EC2 key pair whose key is searched for, and the socket of this shell's SSH agent. */
@@ -87,7 +87,7 @@ interface Wanted {
   readonly own: string | undefined;
 }
 
-async function identityIn(path: string): Promise<KeyFile> {
+async function readIdentityFile(path: string): Promise<KeyFile> {
   return readKeyFile(path).catch((error: unknown) => {
     const because = errorMessage(error);
     throw CommandFailed.of('ssh-key-unusable', 1, `The identity file cannot be read: ${because}.`);
@@ -95,7 +95,7 @@ async function identityIn(path: string): Promise<KeyFile> {
 }
 
 /** Uses the configured identity file, directly or through an agent that holds its private key. */
-async function given(
+async function useConfiguredIdentity(
   { keyPair, wanted, own }: Wanted,
   { path, key }: { readonly path: string; readonly key: KeyFile },
   home: string,
@@ -105,7 +105,7 @@ async function given(
     throw CommandFailed.of(
       'ssh-key-mismatch',
       1,
-      `${path} ${keyMismatchText(keyPair)}; specify the right file with ${typedIn('identityFile')}.`,
+      `${path} ${keyMismatchText(keyPair)}; specify the right file with ${nameFlagAndVariable('identityFile')}.`,
     );
   }
   if (key.kind === 'private') {
@@ -114,21 +114,21 @@ async function given(
     const auth = { kind: 'key', privateKey, file: path } as const;
     return own === undefined ? auth : { ...auth, agent: own };
   }
-  const sockets = [own ?? [], (await sshKeyPaths(home)).agents].flat();
-  const held = publicHalf === null ? null : await agentWith(publicHalf, sockets);
+  const sockets = [own ?? [], (await readSshKeyPaths(home)).agents].flat();
+  const held = publicHalf === null ? null : await findAgentWithKey(publicHalf, sockets);
   if (held?.kind === 'held') return { ...held.auth, file: path };
   throw CommandFailed.of('ssh-key-unusable', 1, `${path}: ${key.because}.`, wayIn(path, key));
 }
 
 /** Searches the agents and files that OpenSSH would use for the key pair's key. */
-async function searched({ keyPair, wanted, own }: Wanted, home: string): Promise<SshAuth> {
-  const { agents, files } = await sshKeyPaths(home);
+async function searchIdentities({ keyPair, wanted, own }: Wanted, home: string): Promise<SshAuth> {
+  const { agents, files } = await readSshKeyPaths(home);
   const sockets = [own ?? [], agents].flat();
   const [socket] = sockets;
   if (wanted === null && socket !== undefined) return { kind: 'agent', socket };
-  const held = wanted === null ? null : await agentWith(wanted, sockets);
+  const held = wanted === null ? null : await findAgentWithKey(wanted, sockets);
   if (held?.kind === 'held') return held.auth;
-  const inFile = await keyIn(files, { keyPair, wanted });
+  const inFile = await loadKey(files, { keyPair, wanted });
   if (inFile !== null) return inFile;
   if (held?.because !== undefined) throw CommandFailed.of('ssh-key-unusable', 1, `${held.because}.`);
   throw CommandFailed.of(
@@ -140,7 +140,7 @@ async function searched({ keyPair, wanted, own }: Wanted, home: string): Promise
   );
 }
 
-async function keyIn(
+async function loadKey(
   files: readonly string[],
   { keyPair, wanted }: { readonly keyPair: string; readonly wanted: string | null },
 ): Promise<SshAuth | null> {
@@ -162,11 +162,11 @@ type Held =
   | { readonly kind: 'held'; readonly auth: SshAuth }
   | { readonly kind: 'nowhere'; readonly because?: string };
 
-async function agentWith(first: string, sockets: readonly string[]): Promise<Held> {
+async function findAgentWithKey(first: string, sockets: readonly string[]): Promise<Held> {
   let nowhere: Held = { kind: 'nowhere' };
   for (const socket of sockets) {
     try {
-      const keys = await publicKeysOf({ kind: 'agent', socket });
+      const keys = await listPublicKeys({ kind: 'agent', socket });
       if (keys.includes(first)) return { kind: 'held', auth: { kind: 'agent', socket, first } };
     } catch (error) {
       if (!(error instanceof SshFailed)) throw error;

@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { sshKeyPaths } from './ssh-config.js';
+import { readSshKeyPaths } from './ssh-config.js';
 
 test.each([
   ['with a byte-order mark', (text: string) => Buffer.from(`\ufeff${text}`)],
@@ -11,7 +11,7 @@ test.each([
   const home = await mkdtemp(join(tmpdir(), 'moult ssh '));
   await mkdir(join(home, '.ssh'));
   await writeFile(join(home, '.ssh/config'), save('IdentityFile "~/.ssh/our key"\r\n'));
-  const { files } = await sshKeyPaths(home);
+  const { files } = await readSshKeyPaths(home);
   await rm(home, { recursive: true });
   expect(files[0]).toBe(join(home, '.ssh/our key'));
 });

@@ -23,9 +23,9 @@ const usual = ['id_ed25519', 'id_ecdsa', 'id_rsa'];
  * Reads `~/.ssh/config` and its includes; unreadable files count as empty. Host patterns are ignored, because only the key that matches the
  * EC2 key pair is offered. `User` and `Port` are ignored, because the image determines them.
  */
-export async function sshKeyPaths(home: string): Promise<SshKeyPaths> {
+export async function readSshKeyPaths(home: string): Promise<SshKeyPaths> {
   const folder = join(home, '.ssh');
-  const settings = await settingsIn(join(folder, 'config'), { home, folder, depth: 0 });
+  const settings = await readSettings(join(folder, 'config'), { home, folder, depth: 0 });
   const of = (keyword: string): readonly string[] => [
     ...new Set(settings.flatMap(([name, value]) => (name === keyword ? pathOf(value, home) : []))),
   ];
@@ -47,7 +47,7 @@ function pathOf(value: string, home: string): readonly string[] {
 
 type Setting = readonly [keyword: string, value: string];
 
-async function settingsIn(
+async function readSettings(
   file: string,
   at: { readonly home: string; readonly folder: string; readonly depth: number },
 ): Promise<readonly Setting[]> {
@@ -56,9 +56,9 @@ async function settingsIn(
   const all = found.map(async ([keyword, value]): Promise<readonly Setting[]> => {
     if (keyword !== 'include') return [[keyword, value]];
     if (at.depth >= deepest) return [];
-    const files = (await Promise.all(words(value).map((one) => includedBy(one, at)))).flat();
+    const files = (await Promise.all(words(value).map((one) => expandInclude(one, at)))).flat();
     const inner = files.map((one) =>
-      settingsIn(one, { home: at.home, folder: at.folder, depth: at.depth + 1 }),
+      readSettings(one, { home: at.home, folder: at.folder, depth: at.depth + 1 }),
     );
     return (await Promise.all(inner)).flat();
   });
@@ -78,7 +78,7 @@ function words(value: string): readonly string[] {
 }
 
 /** Expands an `Include` pattern. Relative paths start at `~/.ssh`; the last segment may contain wildcards. */
-async function includedBy(
+async function expandInclude(
   pattern: string,
   { home, folder }: { readonly home: string; readonly folder: string },
 ): Promise<readonly string[]> {

@@ -11,10 +11,10 @@ test('local instances are never reached through a bastion; those on AWS follow t
     reachedAt: 'private',
     login: { user: 'admin', auth },
   });
-  const way = sshRoute({ ...asked, cloud: { kind: 'aws' } });
-  expect(way.reachedAt).toBe('public');
-  expect(way.login.through).toBeTypeOf('function');
-  expect(way.login.directly).toBeUndefined();
+  const route = sshRoute({ ...asked, cloud: { kind: 'aws' } });
+  expect(route.reachedAt).toBe('public');
+  expect(route.login.through).toBeTypeOf('function');
+  expect(route.login.directly).toBeUndefined();
 });
 
 test.each(['ops@bastion', 'eice-0123456789abcdef0'])(

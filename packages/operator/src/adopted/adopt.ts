@@ -20,7 +20,7 @@ import {
   ignoreLines,
   importBlocks,
   judgeTerraform,
-  type TerraformSeen,
+  type TerraformInstances,
 } from './survey/terraform-state.js';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { reportOutcome } from '../program/outcome.js';
@@ -33,11 +33,11 @@ export interface AdoptRequest {
   /** Whether Terraform manages the instances; null to prompt. */
   readonly terraform: AdoptedCluster['terraform'] | null;
   /** Terraform's state, if it was given. */
-  readonly state: TerraformSeen | null;
+  readonly state: TerraformInstances | null;
   /** Set if `--move-data` has just moved the data to new volumes, which are not yet in Terraform's state. */
   readonly dataMoved?: true;
   /** Terraform's state from before the data was moved. */
-  readonly stateBefore?: TerraformSeen | null;
+  readonly stateBefore?: TerraformInstances | null;
   /** Asks whether to write the record. */
   readonly confirm: (question: string) => Promise<boolean>;
   /** A prompt that `--yes` does not skip; null without a terminal. */
@@ -61,10 +61,10 @@ export async function adopt(
   request: AdoptRequest,
   answer: (adoption: Adoption) => void,
 ): Promise<ExitCode> {
-  const { say, typed } = account;
+  const { say, hints } = account;
   const name = await freeName(account, request.name);
   const survey = await request.survey();
-  const further = await furtherFindings(account, survey, request.state);
+  const further = await collectFurtherFindings(account, survey, request.state);
   const findings = withMemberNames(survey, [...survey.findings, ...further]);
   for (const line of [...surveyLines(survey), ...findingLines(findings)]) say(line);
   const end = (cluster: AdoptedCluster | null, adopted: boolean): void =>
@@ -75,7 +75,7 @@ export async function adopt(
     end(null, false);
     return 4;
   }
-  const terraform = await terraformOf(account, request);
+  const terraform = await determineTerraformUse(account, request);
   if (terraform !== 'none' && request.state === null && request.dataMoved !== true)
     say(
       'not checked: whether the data volumes are separate Terraform resources; to check, pass the output of terraform state pull as --terraform-state FILE',
@@ -97,7 +97,7 @@ export async function adopt(
     ...imageLines(cluster),
   ])
     say(line);
-  reportOutcome(account, { lines: [], next: typed.other('plan', '--image ami-…') });
+  reportOutcome(account, { lines: [], next: hints.other('plan', '--image ami-…') });
   end(cluster, true);
   return 0;
 }
@@ -132,14 +132,14 @@ export async function checkBeforeMove(
   const attached = survey.instances.flatMap(({ data }) =>
     data.flatMap(({ volume }) => (moved.has(volume) ? [] : [volume])),
   );
-  const further = await furtherFindings(account, survey, request.state, attached);
-  const terraform = await terraformOf(account, request);
+  const further = await collectFurtherFindings(account, survey, request.state, attached);
+  const terraform = await determineTerraformUse(account, request);
   if (terraform !== 'none' && request.state === null)
     throw CommandFailed.of(
       'terraform-state-required',
       1,
       'Terraform manages the instances, and would replace those that have an ebs_block_device and get another volume. Pass the output of terraform state pull as --terraform-state FILE.',
-      account.typed.again,
+      account.hints.again,
     );
   return {
     survey: { ...survey, findings: withMemberNames(survey, [...survey.findings, ...further]) },
@@ -151,7 +151,7 @@ export async function checkBeforeMove(
  * Validates a cluster name, and returns it if no adopted cluster has it.
  * @throws {CommandFailed} (1) if the name is invalid, (4) if it is taken.
  */
-async function freeName({ clients, stateBucket, typed }: Account, text: string): Promise<string> {
+async function freeName({ clients, stateBucket, hints }: Account, text: string): Promise<string> {
   const parsed = clusterName.safeParse(text);
   if (!parsed.success)
     throw CommandFailed.of(
@@ -164,15 +164,15 @@ async function freeName({ clients, stateBucket, typed }: Account, text: string):
     'already-adopted',
     4,
     `An adopted cluster named ${parsed.data} already exists.`,
-    typed.other('status'),
+    hints.other('status'),
   );
 }
 
 /** Checks what the survey of the instances does not: overlap with other adopted clusters, the node count and Terraform's state. */
-async function furtherFindings(
+async function collectFurtherFindings(
   { clients, stateBucket }: Account,
   { instances, found, isLeaderless }: ClusterSurvey,
-  state: TerraformSeen | null,
+  state: TerraformInstances | null,
   volumes: readonly string[] = (found?.nodes ?? []).map(({ volume }) => volume),
 ): Promise<readonly Finding[]> {
   const names = await listAdopted(clients.s3, stateBucket);
@@ -222,15 +222,15 @@ function evenCount(count: number): readonly Finding[] {
  * Determines whether Terraform manages the instances. Its next apply would replace any instance whose image differs from the configuration.
  * @throws {CommandFailed} (4) if Terraform does not ignore the image, (1) if there is no terminal to prompt on.
  */
-async function terraformOf(
-  { say, typed }: Pick<Account, 'say' | 'typed'>,
+async function determineTerraformUse(
+  { say, hints }: Pick<Account, 'say' | 'hints'>,
   { terraform, state, ask }: Pick<AdoptRequest, 'ask' | 'state' | 'terraform'>,
 ): Promise<AdoptedCluster['terraform']> {
   if (terraform !== null && !(terraform === 'none' && state !== null)) return terraform;
   if (ask === null) {
     const says =
       'Does Terraform manage the instances? Use --terraform none, or --terraform ignores-ami once they have ignore_changes = [ami, root_block_device].';
-    throw CommandFailed.of('terraform-use-unknown', 1, says, typed.again);
+    throw CommandFailed.of('terraform-use-unknown', 1, says, hints.again);
   }
   if (state === null && !(await ask('Does Terraform manage these instances?'))) return 'none';
   const resources = [...(state?.instances.values() ?? [])].join(', ');
@@ -246,7 +246,7 @@ async function terraformOf(
     'terraform-would-replace',
     4,
     'Nothing was written: Terraform would replace the nodes.',
-    typed.again,
+    hints.again,
   );
 }
 
@@ -254,7 +254,7 @@ async function terraformOf(
 function newVolumeLines(
   { instances }: Pick<ClusterSurvey, 'instances'>,
   { nodes }: Pick<AdoptedCluster, 'nodes'>,
-  before: TerraformSeen | null,
+  before: TerraformInstances | null,
 ): readonly string[] {
   if (before === null) return [];
   const made = instances.flatMap(({ id, data }) =>

@@ -1,17 +1,17 @@
 import { expect, test } from 'vitest';
 import { hintsFor } from './adopted-command-hints.js';
 
-const typed = hintsFor('kv', {
+const hints = hintsFor('kv', {
   options: { region: 'eu-west-1', identityFile: '/home/op/my keys/team', image: 'ami-1' },
   args: ['cluster', 'upgrade', 'kv', '--image', 'etcd 3.5 *'],
   environment: { MOULT_COMMAND: 'npx @moult/moult' },
 });
 
 test('the next command repeats the account options, and is quoted for the shell', () => {
-  expect(typed.other('resume', '--because "…"')).toBe(
+  expect(hints.other('resume', '--because "…"')).toBe(
     `npx @moult/moult cluster resume kv --region eu-west-1 --identity-file '/home/op/my keys/team' --because "…"`,
   );
-  expect(typed.again).toBe("npx @moult/moult cluster upgrade kv --image 'etcd 3.5 *'");
+  expect(hints.again).toBe("npx @moult/moult cluster upgrade kv --image 'etcd 3.5 *'");
 });
 
 test('the launcher defaults to npx moult', () => {

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { credentialsExpiry } from '@moult/aws/internal';
+import { readCredentialsExpiry } from '@moult/aws/internal';
 import { knownRoots, releaseSchema } from '@moult/rolling-upgrade';
 import type { NodeSpec, Observation } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
@@ -19,7 +19,7 @@ import { mayLose } from '../rollout/state-at-risk.js';
 import { findObstacles, findRevokedImage, refusingChangedUserData } from './find-obstacles.js';
 import { findGroupBlockers } from './group-blockers.js';
 import { pruneAdopted } from './old-snapshots.js';
-import type { SeenAdopted } from './open-adopted.js';
+import type { AdoptedConnection } from './open-adopted.js';
 import { refuseUnsavedFiles } from './refuse-unsaved-files.js';
 import { loadKnownRoots } from './remembered-roots.js';
 import { restoreLines, rollbackCautions } from './rollback-limits.js';
@@ -30,7 +30,7 @@ import { areAllNodesBack, suspendingBeforeStop, withGroupsSuspended } from './su
 export interface AdoptedSession {
   readonly account: Account;
   readonly cluster: AdoptedCluster;
-  readonly opened: SeenAdopted;
+  readonly opened: AdoptedConnection;
   /** The names of the state that the operator has accepted to lose, with `--accept-loss`. */
   readonly acceptedLosses?: readonly string[] | undefined;
 }
@@ -53,7 +53,10 @@ export function adoptedTarget(
       if (intent === 'upgrade') await refuseObstacles(account, cluster);
       const seen = await observeAdopted(session, maxObservations);
       refuseUnreachable(account, seen);
-      const credentialsEnd = await credentialsExpiry(account.clients.ec2Reads, { now: seen.at, neededMs });
+      const credentialsEnd = await readCredentialsExpiry(account.clients.ec2Reads, {
+        now: seen.at,
+        neededMs,
+      });
       const serviceVersion = wanted.serviceVersion ?? runningVersion(seen);
       const rules = opened.rules(seen.service, serviceVersion);
       const irreversible = intent === 'upgrade' ? rollbackCautions(seen.service, rules, serviceVersion) : [];
@@ -92,7 +95,7 @@ export function adoptedTarget(
         sentences: refusals.some(({ kind }) => kind === 'no-way-back')
           ? await restoreLines(account, cluster, last.progress.plan?.hash)
           : [],
-        next: account.typed.other('status'),
+        next: account.hints.other('status'),
       },
     deployment: adoptedDeployment(session),
   };
@@ -102,7 +105,7 @@ export function adoptedTarget(
 export function adoptedDeployment(session: AdoptedSession): Deployment {
   const { account, cluster, opened } = session;
   const allHealthy = async (): Promise<boolean> => {
-    const { members } = await opened.look.driver.look(cluster.nodes.map(({ name }) => name));
+    const { members } = await opened.observationPorts.driver.look(cluster.nodes.map(({ name }) => name));
     return members.every(({ answer }) => answer.kind === 'answered' && answer.healthy);
   };
   return {
@@ -146,7 +149,7 @@ export function adoptedDeployment(session: AdoptedSession): Deployment {
             name: cluster.name,
             cloud: account.cloud.kind,
             region: account.region,
-            command: account.typed.again,
+            command: account.hints.again,
             tools: [{ name: 'Node.js', version: process.versions.node }],
           }),
         ),
@@ -161,7 +164,7 @@ export function observeAdopted(
   maxObservations?: number,
 ): Promise<Observation> {
   return observeUntilHealthy(
-    opened.look,
+    opened.observationPorts,
     { cluster: cluster.name, nodes: nodesOf(cluster), strategy },
     maxObservations,
   );
@@ -197,7 +200,7 @@ async function refuseObstacles(account: Account, cluster: AdoptedCluster): Promi
  * Refuses to plan if no member responds, because the planner cannot tell a cluster that is down from one that this machine cannot reach.
  * @throws {CommandFailed} (4) with the reason for each member.
  */
-function refuseUnreachable({ typed, via }: Account, { service, guests }: Observation): void {
+function refuseUnreachable({ hints, via }: Account, { service, guests }: Observation): void {
   const silent = service.members.flatMap(({ node, answer }) =>
     answer.kind === 'silent' ? [{ node, ...answer }] : [],
   );
@@ -205,13 +208,13 @@ function refuseUnreachable({ typed, via }: Account, { service, guests }: Observa
   const lines = ['No member answers.', ...silent.map(({ node, because }) => `${node}: ${because}`)];
   if (guests.some(({ answer }) => answer.kind === 'answered')) {
     const reason = silent.some(({ heard }) => heard === 'no-rights') ? 'not-let-in' : 'api-unreachable';
-    throw CommandFailed.of(reason, 4, lines, typed.other('status'));
+    throw CommandFailed.of(reason, 4, lines, hints.other('status'));
   }
   const advice =
     via === undefined
       ? 'No machine is reachable by SSH. If they are behind a bastion, specify it with --via USER@HOST.'
       : `No machine is reachable by SSH through ${via}. Specify another route with --via, or use --via none.`;
-  throw CommandFailed.of('ssh-failed', 4, [...lines, advice], typed.other('status'));
+  throw CommandFailed.of('ssh-failed', 4, [...lines, advice], hints.other('status'));
 }
 
 /** Returns the service version that all members report. Throws if they disagree or none responds. */

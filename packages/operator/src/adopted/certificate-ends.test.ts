@@ -1,9 +1,9 @@
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import { newKeptAuthority, readAuthority } from '@moult/etcd-probe/internal';
+import { createStoredAuthority, readAuthority } from '@moult/etcd-probe/internal';
 import { afterEach, expect, test } from 'vitest';
 import { adoptable } from '../testing/adopted-account.js';
-import { readShownCertificates, expiryLines, certificateExpiry } from './certificate-ends.js';
+import { readShownCertificates, expiryLines, readCertificateExpiry } from './certificate-ends.js';
 import { connectionOf, type MemberReach } from './cluster/member-reach.js';
 
 const dayMs = 86_400_000;
@@ -41,7 +41,7 @@ async function served(pair: string, opening: number): Promise<number> {
 }
 
 async function pairOf(): Promise<string> {
-  const authority = await readAuthority(await newKeptAuthority('owner', ended));
+  const authority = await readAuthority(await createStoredAuthority('owner', ended));
   return authority.issue({ name: 'etcd-1', dns: [], ips: [], uses: ['server'] });
 }
 
@@ -50,7 +50,7 @@ test("a certificate's expiry is read, also on Consul's RPC port, where a marker 
   for (const opening of [0, 3]) {
     const port = await served(pair, opening);
     const stream = connect({ host: '127.0.0.1', port });
-    const ends = await certificateExpiry(stream, {}, opening === 0 ? undefined : Uint8Array.of(opening));
+    const ends = await readCertificateExpiry(stream, {}, opening === 0 ? undefined : Uint8Array.of(opening));
     expect(ends).toBe(ended.notAfter.getTime());
   }
 });

@@ -48,7 +48,7 @@ export async function readShownCertificates(
     served.flat().map(async ({ node, host, port, opening }): Promise<readonly Shown[]> => {
       try {
         const stream = await (await reach.forward(node, { host, port }))();
-        return [{ node, port, ends: await certificateExpiry(stream, reach.access.tls, opening) }];
+        return [{ node, port, ends: await readCertificateExpiry(stream, reach.access.tls, opening) }];
       } catch {
         return [];
       }
@@ -58,7 +58,7 @@ export async function readShownCertificates(
 }
 
 /** When the certificate on a connection expires, in milliseconds since the epoch. Rejects if there is none. */
-export async function certificateExpiry(
+export async function readCertificateExpiry(
   stream: Duplex,
   { cert, key }: ClientTls,
   opening?: Uint8Array,

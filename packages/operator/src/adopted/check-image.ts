@@ -5,9 +5,9 @@ import { errorMessage, type Image } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { reportOutcome } from '../program/outcome.js';
 import type { Account } from './cluster/account.js';
-import { adoptableService } from './cluster/services.js';
+import { loadAdoptableService } from './cluster/services.js';
 import { type AdoptedCluster, adoptedPlace, splitByUnit } from './cluster/record.js';
-import { machineSessions } from './machine-sessions.js';
+import { openMachineSessions } from './machine-sessions.js';
 import type { ImageVerdict } from './image-verdicts.js';
 import {
   applyVerdict,
@@ -33,7 +33,7 @@ export async function checkImage(
   if (image.status === 'revoked')
     throw CommandFailed.of('image-not-releasable', 4, `The image ${image.id} is revoked.`);
   return withTrialLease(account, cluster, async (leased) => {
-    const owner = snapshot === undefined ? cluster : await startingWithOwnerOf(leased, cluster, snapshot);
+    const owner = snapshot === undefined ? cluster : await orderSnapshotOwnerFirst(leased, cluster, snapshot);
     const results: (readonly [Candidate, ImageVerdict])[] = [];
     for (const group of splitByUnit(cluster)) {
       const candidate = { cluster: group, image };
@@ -58,7 +58,7 @@ export async function checkImage(
  * Reorders the nodes so that the one that the snapshot was taken from comes first. The trial instance copies the first node's address, user
  * data and file system.
  */
-async function startingWithOwnerOf(
+async function orderSnapshotOwnerFirst(
   { clients }: Account,
   cluster: AdoptedCluster,
   snapshot: string,
@@ -79,12 +79,12 @@ async function startingWithOwnerOf(
  * Reads, over SSH, the files that the node copies to each new root volume, so that the trial instance gets them too. The data volume's
  * snapshot lacks them, because they are saved there only while the node is out of service.
  */
-async function filesOfModelNode(account: Account, cluster: AdoptedCluster): Promise<string> {
+async function readFilesOfModelNode(account: Account, cluster: AdoptedCluster): Promise<string> {
   const node = modelNode(cluster);
   if (node.files === undefined) return '';
   const place = adoptedPlace(account.stateBucket, cluster.name);
   const pins = new S3Pins(account.clients.s3, { ...place, prefix: `${place.prefix}pins/` });
-  await using sessions = await machineSessions(account, cluster, pins);
+  await using sessions = await openMachineSessions(account, cluster, pins);
   return await packNodeFiles(sessions, node);
 }
 
@@ -94,8 +94,8 @@ async function bootWithData(
   snapshot: string | undefined,
 ): Promise<ExitCode> {
   const { cluster, image } = candidate;
-  const { leaveCommand = [] } = (await adoptableService(account.services, cluster.service)).adoption;
-  const packedFiles = await filesOfModelNode(account, cluster);
+  const { leaveCommand = [] } = (await loadAdoptableService(account.services, cluster.service)).adoption;
+  const packedFiles = await readFilesOfModelNode(account, cluster);
   const { answer, wasReached } = await withTrial(account, candidate, async (request) => {
     account.say(
       `${image.name} boots with a copy of the data of ${request.node.name}, without access to the members`,

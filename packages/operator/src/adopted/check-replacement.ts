@@ -11,7 +11,7 @@ import type { AdoptedCluster } from './cluster/record.js';
  * @throws {CommandFailed} (4) before a `run` that EC2 would refuse.
  */
 export async function checkReplacement(
-  { clients, say, typed }: Pick<Account, 'clients' | 'say' | 'typed'>,
+  { clients, say, hints }: Pick<Account, 'clients' | 'say' | 'hints'>,
   cluster: AdoptedCluster,
   { intent, image, moves }: Pick<Plan, 'image' | 'intent' | 'moves'>,
   purpose: 'preview' | 'run',
@@ -43,6 +43,6 @@ export async function checkReplacement(
   }
   const lines = refusals.map(({ says }) => says);
   if (refusals.some(({ kind }) => kind === 'denied'))
-    throw CommandFailed.of('account-not-ready', 4, lines, typed.other('policy'));
+    throw CommandFailed.of('account-not-ready', 4, lines, hints.other('policy'));
   throw CommandFailed.of('root-not-replaceable', 4, lines);
 }

@@ -1,4 +1,4 @@
-import { bootModeProblems, imageNamed, instancesFit, unfitFor } from '@moult/aws/internal';
+import { bootModeProblems, findNamedImage, readInstanceRequirements, unfitFor } from '@moult/aws/internal';
 import type { Image, NodeTarget, Plan, Progress } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { cautionLine } from '../render/plan-lines.js';
@@ -18,14 +18,14 @@ export interface RolloutTarget {
  * Finds an image by id, name or SSM parameter, and checks that every instance can boot it.
  * @throws {CommandFailed} with every incompatibility.
  */
-export async function imageFor(
+export async function chooseAdoptedImage(
   { clients, say }: Account,
   cluster: AdoptedCluster,
   said: string,
 ): Promise<Image> {
   const [found, instances] = await Promise.all([
-    imageNamed(clients, said),
-    instancesFit(clients.ec2Reads, cluster),
+    findNamedImage(clients, said),
+    readInstanceRequirements(clients.ec2Reads, cluster),
   ]);
   if (found.kind === 'none') throw CommandFailed.of('image-not-found', 1, found.because);
   const boot = await bootModeProblems(clients.ec2Reads, found, instances);

@@ -2,7 +2,7 @@ import { rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { removeObjects } from '@moult/aws/internal';
 import { CommandFailed, type ExitCode } from '@moult/service';
-import { currentRun } from '../operations/current-run.js';
+import { observeCurrentRun } from '../operations/current-run.js';
 import {
   describeUnfinished,
   readFinalizations,
@@ -24,7 +24,7 @@ import { withAdoptedLease } from './with-adopted-lease.js';
  * Reads the record of the named cluster.
  * @throws {CommandFailed} (1) that lists the adopted clusters if there is no such record.
  */
-export async function adoptedCluster(account: Account, name: string): Promise<AdoptedCluster> {
+export async function readAdoptedCluster(account: Account, name: string): Promise<AdoptedCluster> {
   const { clients, stateBucket } = account;
   const found = await readAdopted(clients.s3, stateBucket, name);
   if (found !== null) return found;
@@ -43,7 +43,7 @@ export async function releaseAdopted(
   cluster: AdoptedCluster,
   snapshots: 'keep' | 'remove',
 ): Promise<ExitCode> {
-  const { typed: hints } = account;
+  const { hints } = account;
   // A live run holds the lease, and its refusal says more than that the lease is taken.
   await admitCommand({
     records: runRecordsOf(account, cluster),
@@ -61,7 +61,7 @@ async function removeRecords(
   snapshots: 'keep' | 'remove',
 ): Promise<ExitCode> {
   const records = runRecordsOf(account, cluster);
-  const last = await currentRun(records);
+  const last = await observeCurrentRun(records);
   const finalization = unfinishedFinalization(await readFinalizations(records));
   if (finalization !== null)
     account.say(

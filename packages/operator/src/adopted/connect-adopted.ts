@@ -1,10 +1,10 @@
 import { type ClientSettings, CommandFailed, requireCapability } from '@moult/service';
 import { withTunnel, type ConnectRequest } from '../tunnel/with-tunnel.js';
-import { dialMember, leaderPosition } from '../tunnel/dial-member.js';
+import { dialMember, findLeaderPosition } from '../tunnel/dial-member.js';
 import type { Account } from './cluster/account.js';
 import { openAdopted } from './open-adopted.js';
 import type { AdoptedCluster } from './cluster/record.js';
-import { type AdoptableService, adoptableService } from './cluster/services.js';
+import { type AdoptableService, loadAdoptableService } from './cluster/services.js';
 
 /**
  * Returns the environment variables that point the service's CLI at the local tunnels. The shell's variables for certificates and
@@ -32,7 +32,7 @@ export async function connectAdopted(
   cluster: AdoptedCluster,
   request: Omit<ConnectRequest, 'say' | 'stop'>,
 ): Promise<number> {
-  const service = await adoptableService(account.services, cluster.service);
+  const service = await loadAdoptableService(account.services, cluster.service);
   const client = requireCapability(service, 'client');
   await using opened = await openAdopted(account, cluster);
   const members = cluster.nodes.map(({ name, api }) => dialMember(() => opened.forward(name, api)));
@@ -43,9 +43,9 @@ export async function connectAdopted(
       settings: (addresses: readonly string[]) => adoptedSettings(service, cluster, addresses),
     },
     members,
-    findLeader: () => leaderPosition(opened.look.driver, opened.connection.nodes),
+    findLeader: () => findLeaderPosition(opened.observationPorts.driver, opened.connection.nodes),
     secrets: new Map<string, string>(),
-    shell: account.typed.other('connect', '-- "$SHELL"'),
+    shell: account.hints.other('connect', '-- "$SHELL"'),
   };
   return await withTunnel(reached, { ...request, say: account.say, stop: account.interrupts.first });
 }

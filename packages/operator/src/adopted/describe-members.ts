@@ -3,7 +3,7 @@ import { diagnose } from '@moult/rolling-upgrade';
 import {
   describeProblems,
   listProblems,
-  type MemberSeen,
+  type ObservedMember,
   type Observation,
   type Progress,
   warningsOf,
@@ -37,13 +37,13 @@ export async function describeMembers(
   }
   const leadership = leadershipLine(null, leadershipOf(seen.service));
   if (leadership !== null) account.say(renameRoles(leadership, roles));
-  const dataRepairs = summariseDataRepairs(seen, account.typed);
+  const dataRepairs = summariseDataRepairs(seen, account.hints);
   const warnings = [...warningsOf(seen), ...cautions].map((caution) => cautionLine(caution));
   const agents = summariseAgents(seen.service);
   const versions = members.flatMap(({ answer }) => (answer.kind === 'answered' ? answer.version : []));
   for (const line of [...formatAgents(agents, versions), ...warnings, ...formatDataRepairs(dataRepairs)])
     account.say(line);
-  account.say(formatNodeHints(account.typed));
+  account.say(formatNodeHints(account.hints));
   const described: object = {
     cluster,
     members,
@@ -76,7 +76,7 @@ function describeCrash({ guests }: Observation, instance: string): string | null
   return `not healthy: the service has failed: ${guest.crash.log}`;
 }
 
-function describeMember(node: string, answer: MemberSeen['answer'], roles: RoleNames): string {
+function describeMember(node: string, answer: ObservedMember['answer'], roles: RoleNames): string {
   if (answer.kind === 'silent') return `unreachable: ${answer.because}`;
   const role = answer.leader === node ? [roles?.leader ?? 'leader'] : [];
   const health = answer.healthy

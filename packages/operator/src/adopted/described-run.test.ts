@@ -8,13 +8,13 @@ import { planRollout } from '../rollout/plan-rollout.js';
 import { startRun } from '../rollout/run-rollout.js';
 import { type AdoptedScenario, adoptedScenario, managedOf } from '../testing/adopted-scenario.js';
 import { adoptedTarget } from './adopted-target.js';
-import type { SeenAdopted } from './open-adopted.js';
+import type { AdoptedConnection } from './open-adopted.js';
 import { removeSentinels } from './sentinels.js';
 
 /** Upgrades the simulated cluster as a described service, and returns the plan's hash. */
 async function upgrade(
   { scenario, session: base }: AdoptedScenario,
-  changes: Partial<SeenAdopted> = {},
+  changes: Partial<AdoptedConnection> = {},
 ): Promise<string> {
   const rules = () => ({ ...scenario.rules, traits: { ...scenario.rules.traits, descriptionDigest: 'abc' } });
   const session = { ...base, opened: { ...base.opened, rules, ...changes } };
@@ -34,7 +34,7 @@ test('the output and the report show the longest gap of marker writes, and the r
     isCommand: true,
     open: () => Promise.resolve(async () => written.push(await sleep(320, plan))),
   });
-  const ports: SeenAdopted['ports'] = (...args) => {
+  const ports: AdoptedConnection['ports'] = (...args) => {
     const rest = world.session.opened.ports(...args);
     const stopService: typeof rest.guests.stopService = async (effect, call) => {
       await expect.poll(() => written, { timeout: 10_000 }).not.toEqual([]);

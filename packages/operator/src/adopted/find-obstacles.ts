@@ -1,4 +1,4 @@
-import { imageNamed, surveyInstances } from '@moult/aws/internal';
+import { findNamedImage, surveyInstances } from '@moult/aws/internal';
 import { describeRefusal } from '@moult/rolling-upgrade';
 import {
   errorMessage,
@@ -11,7 +11,7 @@ import {
 import type { Account } from './cluster/account.js';
 import { recheckInstances } from './recheck-instances.js';
 import type { AdoptedCluster } from './cluster/record.js';
-import { adoptableServices } from './cluster/services.js';
+import { loadAdoptableServices } from './cluster/services.js';
 import { type Finding, findingLines } from './survey/finding.js';
 
 /** Finds blockers to replacing these nodes' root volumes, from the current state in EC2. */
@@ -21,7 +21,7 @@ export async function findObstacles(
 ): Promise<readonly Finding[]> {
   const ids = cluster.nodes.map(({ instance }) => instance);
   const instances = await surveyInstances(clients.ec2Reads, { by: 'id', ids });
-  return recheckInstances(cluster, instances, await adoptableServices(services));
+  return recheckInstances(cluster, instances, await loadAdoptableServices(services));
 }
 
 /** Blocks nodes from getting an image that was revoked during the run. A node that is returning to its old root volume is exempt. */
@@ -31,7 +31,7 @@ export async function findRevokedImage(
   journal: Pick<Journal, 'read'>,
   { nodes }: Pick<AdoptedCluster, 'nodes'>,
 ): Promise<readonly Finding[]> {
-  const found = await imageNamed(clients, image);
+  const found = await findNamedImage(clients, image);
   if (found.kind === 'none' || found.image.status !== 'revoked') return [];
   const { phase, subjects } = replay(nothingYet, await journal.read(0));
   if (phase.kind === 'aborting' || nodes.some(({ name }) => subjects[name]?.root?.course === 'back'))

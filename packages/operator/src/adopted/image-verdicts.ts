@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { PutObjectCommand } from '@aws-sdk/client-s3';
-import { tryParseRecord, userDataOf } from '@moult/aws/internal';
+import { tryParseRecord, readUserData } from '@moult/aws/internal';
 import { z } from 'zod';
 import { readObject } from '../account/read-object.js';
 import type { Account } from './cluster/account.js';
@@ -42,7 +42,7 @@ const schema = z.object({
  * unit of their own use `images/IMAGE.UNIT.json`.
  * @throws {CommandFailed} (1) if a newer Moult wrote it.
  */
-export async function storedVerdict(
+export async function readStoredVerdict(
   { clients, stateBucket }: Pick<Account, 'clients' | 'stateBucket'>,
   cluster: AdoptedCluster,
   image: string,
@@ -52,7 +52,7 @@ export async function storedVerdict(
     Bucket: stateBucket,
     Key: `${adoptedPlace(stateBucket, cluster.name).prefix}images/${image}${unit === undefined ? '' : `.${unit}`}.json`,
   };
-  const script = await userDataOf(clients.ec2Reads, instance);
+  const script = await readUserData(clients.ec2Reads, instance);
   const userData = createHash('sha256')
     .update(script ?? '')
     .digest('hex');

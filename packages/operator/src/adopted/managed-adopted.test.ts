@@ -13,7 +13,7 @@ import { planRollout } from '../rollout/plan-rollout.js';
 import { recoveryCommand } from '../rollout/recovery-command.js';
 import { rollBackCluster } from '../rollout/rollback.js';
 import { startRun } from '../rollout/run-rollout.js';
-import { clusterStatus } from '../rollout/status.js';
+import { printClusterStatus } from '../rollout/status.js';
 import { type AdoptedScenario, adoptedScenario, managedOf } from '../testing/adopted-scenario.js';
 import { readManagedAdopted, runRecordsOf } from './managed-adopted.js';
 import { adoptedTarget } from './adopted-target.js';
@@ -71,7 +71,7 @@ test('status of an adopted cluster uses the service’s terms', async () => {
   const account = { ...session.account, services: [{ name: 'etcd', load }] };
   const cluster = await managedOf({ ...session, account, opened: { ...session.opened, roleNames } });
   expect(cluster.runner.roleNames).toEqual(roleNames);
-  await clusterStatus(cluster, () => undefined);
+  await printClusterStatus(cluster, () => undefined);
   expect(lines.filter((line) => line.includes(', primary'))).toHaveLength(2);
   expect(lines.join('\n')).not.toMatch(/leader|voter|term \d/);
 });
@@ -90,11 +90,14 @@ test('a cluster that does not run the planned version after the run has not conv
 test('a resumed run is verified too, and its report keeps the state from before the first part', async () => {
   const world = await adoptedScenario('');
   const { session, stopped } = world;
-  const wish = () => (stopped.length > 0 ? 'now' : 'none');
-  const account = { ...session.account, interrupts: { ...session.account.interrupts, wish } } as const;
+  const readStopRequest = () => (stopped.length > 0 ? 'now' : 'none');
+  const account = {
+    ...session.account,
+    interrupts: { ...session.account.interrupts, wish: readStopRequest },
+  } as const;
   expect(await upgrade({ ...world, session: { ...session, account } })).toBe(130);
   const situations: string[] = [];
-  await clusterStatus(await managedOf(session), ({ situation }) => situations.push(situation));
+  await printClusterStatus(await managedOf(session), ({ situation }) => situations.push(situation));
   expect(situations).toEqual(['under-way']);
 
   expect(await controlRun(await managedOf(session), { kind: 'resume', because: 'test' })).toBe(0);
@@ -112,8 +115,11 @@ test.each([
     const world = await adoptedScenario('');
     const writer = () => Promise.resolve({ write: () => Promise.resolve(), delete: () => Promise.resolve() });
     const session = { ...world.session, opened: { ...world.session.opened, writer } };
-    const wish = () => (world.stopped.length > 0 ? 'safe-point' : 'none');
-    const account = { ...session.account, interrupts: { ...session.account.interrupts, wish } } as const;
+    const readStopRequest = () => (world.stopped.length > 0 ? 'safe-point' : 'none');
+    const account = {
+      ...session.account,
+      interrupts: { ...session.account.interrupts, wish: readStopRequest },
+    } as const;
     await upgrade({ ...world, session: { ...session, account } });
     expect((await reportOf(world)).observed?.images.map(({ after }) => after)).toEqual([
       'ami-2',
@@ -135,7 +141,7 @@ test.each([
 
 /** From now on, every node reports a full data disk. */
 function fillDisks({ session: { opened } }: AdoptedScenario): void {
-  const { eyes } = opened.look;
+  const { eyes } = opened.observationPorts;
   const guests = eyes.guests.bind(eyes);
   eyes.guests = async (...args) =>
     (await guests(...args)).map((guest) =>
@@ -184,6 +190,6 @@ test('the nodes that an aborted rollback left out are restored by repeating it',
 test('status prints the last run before it needs the nodes', async () => {
   const { session, lines } = await adoptedScenario('');
   const cluster = await readManagedAdopted(session, () => Promise.reject(new Error('no SSH key')));
-  await expect(clusterStatus(cluster, () => undefined)).rejects.toThrow('no SSH key');
+  await expect(printClusterStatus(cluster, () => undefined)).rejects.toThrow('no SSH key');
   expect(lines).toEqual(['no run is on record here']);
 });

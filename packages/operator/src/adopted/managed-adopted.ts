@@ -5,26 +5,26 @@ import type {
   Runner,
   Target,
 } from '../rollout/managed-cluster.js';
-import { callerIdentity } from '@moult/aws/internal';
+import { readCallerIdentity } from '@moult/aws/internal';
 import { CommandFailed } from '@moult/service';
 import { memoize } from '../program/memoize.js';
 import { frontendOf } from '../program/frontend.js';
-import { currentRun, isRunnerGone, type RunRecords, runUnderWay } from '../operations/current-run.js';
+import { observeCurrentRun, isRunnerGone, type RunRecords, runUnderWay } from '../operations/current-run.js';
 import { rollBackCluster } from '../rollout/rollback.js';
 import { runSituation } from '../rollout/situation.js';
 import { adoptedDeployment, type AdoptedSession, adoptedTarget, observeAdopted } from './adopted-target.js';
 import { checkReplacement } from './check-replacement.js';
-import { imageFor, type RolloutTarget } from './choose-image.js';
+import { chooseAdoptedImage, type RolloutTarget } from './choose-image.js';
 import type { Account } from './cluster/account.js';
 import { type AdoptedCluster, adoptedPlace } from './cluster/record.js';
-import { adoptableService } from './cluster/services.js';
+import { loadAdoptableService } from './cluster/services.js';
 import { describeMembers } from './describe-members.js';
-import type { SeenAdopted } from './open-adopted.js';
+import type { AdoptedConnection } from './open-adopted.js';
 import { requireDowngradable, requireOwnVersions } from './refuse-downgrade.js';
 import { refuseStranded } from './refuse-stranded.js';
 import { loadRollbackTarget } from './remembered-roots.js';
 import { previewImageCheck, requireSafeImage } from './require-safe-image.js';
-import { suspensionLines, resumeGroups } from './suspended-groups.js';
+import { describeSuspension, resumeGroups } from './suspended-groups.js';
 
 /** The options of a command for an adopted cluster. */
 export interface AdoptedOptions {
@@ -50,19 +50,19 @@ export function runRecordsOf(
 /** Reads the last run of an adopted cluster. `open` is called once, when the nodes are first needed, so that `status` and `pause` work without SSH. */
 export async function readManagedAdopted(
   { account, cluster }: Omit<AdoptedSession, 'opened'>,
-  open: () => Promise<SeenAdopted>,
+  open: () => Promise<AdoptedConnection>,
   options: AdoptedOptions = {},
 ): Promise<ManagedCluster> {
   const acceptedLosses = options.acceptLoss;
   const connect = memoize(async () => ({ account, cluster, acceptedLosses, opened: await open() }));
-  const { holder, say, typed, interrupts, now } = account;
+  const { holder, say, hints, interrupts, now } = account;
   const frontend = frontendOf(account);
   // Only the wording depends on the service here, and `pause` must work even if it cannot be loaded.
-  const service = await adoptableService(account.services, cluster.service).catch(() => undefined);
+  const service = await loadAdoptableService(account.services, cluster.service).catch(() => undefined);
   const runner: Runner = {
     holder,
     say,
-    hints: typed,
+    hints,
     roleNames: service?.roleNames,
     interrupts,
     now,
@@ -76,14 +76,14 @@ export async function readManagedAdopted(
     checks: {
       given: account.checks,
       holder,
-      caller: async () => (await callerIdentity(account.clients.sts)).arn,
+      caller: async () => (await readCallerIdentity(account.clients.sts)).arn,
       subject: { environment: 'adopted', cluster: cluster.name, ...account.definedAs },
       client: account.cloud.client,
       frontend,
     },
   };
   const records = runRecordsOf(account, cluster);
-  const last = await currentRun(records);
+  const last = await observeCurrentRun(records);
   const wanted = memoize(() => resolveNamedTarget({ account, cluster }, options));
   const record = runUnderWay(last);
   // An adopted cluster's target is an image, not a release. Without --image, the unfinished run continues.
@@ -105,8 +105,8 @@ export async function readManagedAdopted(
       hasRollbackImage: true,
       environment: cluster.name,
       state: `s3://${records.place.bucket}/${records.place.prefix}`,
-      typed,
-      finishRollback: typed.other('rollback'),
+      hints,
+      finishRollback: hints.other('rollback'),
     },
     preview: async () => ({
       hasChanges: false,
@@ -121,9 +121,9 @@ export async function readManagedAdopted(
     },
     rollBack: async () => rollBackCluster(await readManagedAdopted({ account, cluster }, open, ofAnyRun)),
     resume: async () => adoptedDeployment(await connect()),
-    checkAbort: async () => refuseStranded((await connect()).opened.look, last.progress, typed),
+    checkAbort: async () => refuseStranded((await connect()).opened.observationPorts, last.progress, hints),
     describe: async () => {
-      for (const line of await suspensionLines(account, cluster)) say(line);
+      for (const line of await describeSuspension(account, cluster)) say(line);
       return describeMembers(await connect(), last.progress);
     },
     finalizer: () => loadAdoptedFinalizer({ account, cluster }, connect),
@@ -135,7 +135,7 @@ async function loadAdoptedFinalizer(
   { account, cluster }: Omit<AdoptedSession, 'opened'>,
   connect: () => Promise<AdoptedSession>,
 ): Promise<Finalizer | null> {
-  const { finalization } = await adoptableService(account.services, cluster.service);
+  const { finalization } = await loadAdoptableService(account.services, cluster.service);
   if (finalization === undefined) return null;
   return {
     finalization,
@@ -143,7 +143,7 @@ async function loadAdoptedFinalizer(
       const session = await connect();
       return work({
         connection: session.opened.connection,
-        clock: session.opened.look.clock,
+        clock: session.opened.observationPorts.clock,
         observe: async (maxObservations) => (await observeAdopted(session, maxObservations)).service,
         deployedVersion: () => Promise.resolve(null),
       });
@@ -162,7 +162,7 @@ async function resolveNamedTarget(
       'The option --image is required: an AMI ID, an AMI name or an SSM parameter.',
     );
   return {
-    image: await imageFor(account, cluster, image),
+    image: await chooseAdoptedImage(account, cluster, image),
     ...(serviceVersion === undefined ? {} : { serviceVersion }),
   };
 }
@@ -206,7 +206,7 @@ async function prepare(
       'under-way',
       4,
       'Another run has started in the meantime.',
-      account.typed.other('status'),
+      account.hints.other('status'),
     );
   const { target, planned } = checked;
   if (planned.kind === 'nothing-to-do') {

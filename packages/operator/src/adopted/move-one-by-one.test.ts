@@ -1,4 +1,4 @@
-import type { MemberSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedMember } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
 import { moveOneByOne, type MoveSteps } from './move-one-by-one.js';
 
@@ -9,7 +9,7 @@ function cluster(answers: (node: string, at: number, moved: readonly string[]) =
   const moved: string[] = [];
   const movedAt: number[] = [];
   let now = 0;
-  const seen = (node: string): MemberSeen => {
+  const seen = (node: string): ObservedMember => {
     const says = answers(node, now, moved);
     const answer =
       says === 'silent'
@@ -23,7 +23,7 @@ function cluster(answers: (node: string, at: number, moved: readonly string[]) =
             ...(says === 'sole' ? { downtime: [{ name: 'logs', because: 'it has no replica' }] } : {}),
             ...(says === 'unseen' ? { sees: ['b', 'c'] } : {}),
           };
-    return { node, at: now, answer } as MemberSeen;
+    return { node, at: now, answer } as ObservedMember;
   };
   const turns = {
     all,
@@ -106,8 +106,11 @@ test('downtime of the last member is refused before the first one is stopped, un
 test('state at risk is refused before the first member is stopped, unless its loss is accepted', async () => {
   const { turns, moved } = cluster(own);
   const atRisk = [{ name: 'feed', says: 'The slot feed is lost.' }];
-  const look = async (nodes: readonly string[]) => ({ ...(await turns.look.driver.look(nodes)), atRisk });
-  const risky = { ...turns, look: { ...turns.look, driver: { look } } };
+  const observe = async (nodes: readonly string[]) => ({
+    ...(await turns.observationPorts.driver.look(nodes)),
+    atRisk,
+  });
+  const risky = { ...turns, look: { ...turns.observationPorts, driver: { look: observe } } };
   await expect(moveOneByOne(all, risky)).rejects.toMatchObject({ reasons: ['state-at-risk'] });
   expect(moved).toEqual([]);
   await moveOneByOne(all, { ...risky, acceptedLosses: ['feed'] });

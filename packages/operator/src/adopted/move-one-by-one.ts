@@ -1,11 +1,11 @@
 import {
   listDowntime,
-  type LookPorts,
-  type MemberSeen,
-  type ServiceSeen,
+  type ObservationPorts,
+  type ObservedMember,
+  type ObservedService,
 } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
-import { lastAnswer } from '../program/last-answer.js';
+import { pollForLastAnswer } from '../program/last-answer.js';
 import { refuseDowntime } from '../rollout/accepted-downtime.js';
 import { refuseLoss, selectLost } from '../rollout/state-at-risk.js';
 
@@ -20,7 +20,7 @@ const everyMs = 2_000;
 
 /** The dependencies of {@link moveOneByOne}. */
 export interface MoveSteps {
-  readonly look: Pick<LookPorts, 'clock' | 'driver'>;
+  readonly observationPorts: Pick<ObservationPorts, 'clock' | 'driver'>;
   /** All nodes of the cluster, by name. */
   readonly all: readonly string[];
   /** How long all members must stay healthy before the next one is stopped (ms). Set for services that are slow to report pending writes. */
@@ -36,7 +36,7 @@ export interface MoveSteps {
   /** Aborts the wait for healthy members. A stopped member stays stopped until the command is run again. */
   readonly stop: AbortSignal;
   /** Stops a member, moves its data, and starts it again. `seen` is the observation that allowed the stop. */
-  readonly move: (node: string, seen: ServiceSeen) => Promise<void>;
+  readonly move: (node: string, seen: ObservedService) => Promise<void>;
 }
 
 /**
@@ -45,13 +45,13 @@ export interface MoveSteps {
  */
 export async function moveOneByOne(order: readonly string[], turns: MoveSteps): Promise<void> {
   for (const [at, node] of order.entries()) {
-    const seen = await allHealthy(turns, node);
+    const seen = await waitUntilAllHealthy(turns, node);
     refuseLoss(selectLost(seen.atRisk ?? [], null), turns.acceptedLosses);
     refuseDowntime(listDowntime(seen, order.slice(at)), turns.acceptedDowntime ?? []);
     const previous = memberOf(seen, node);
     await turns.still();
     await turns.move(node, seen);
-    const is = memberOf(await allHealthy(turns), node);
+    const is = memberOf(await waitUntilAllHealthy(turns), node);
     if ((is === undefined && turns.lacksMemberId !== true) || previous !== is)
       throw CommandFailed.of(
         'member-changed',
@@ -62,11 +62,14 @@ export async function moveOneByOne(order: readonly string[], turns: MoveSteps): 
 }
 
 /** Waits until every member is a healthy voter, several times in a row, and the service allows `next` to stop. */
-async function allHealthy({ look, all, stop, settleMs = 0 }: MoveSteps, next?: string): Promise<ServiceSeen> {
-  const { clock, driver } = look;
+async function waitUntilAllHealthy(
+  { observationPorts, all, stop, settleMs = 0 }: MoveSteps,
+  next?: string,
+): Promise<ObservedService> {
+  const { clock, driver } = observationPorts;
   let [row, since] = [0, 0];
   const isSettled = (): boolean => row >= passes && clock.now() - since >= settleMs;
-  const { last, unhealthy, blockers } = await lastAnswer(
+  const { last, unhealthy, blockers } = await pollForLastAnswer(
     async () => {
       const seen = await driver.look(all);
       const notWell = seen.members.filter((member) => !isReady(member, seen));
@@ -102,7 +105,7 @@ async function allHealthy({ look, all, stop, settleMs = 0 }: MoveSteps, next?: s
 }
 
 /** Whether a member is healthy. In a leaderless service, every peer must also see it as up, and it must have caught up. */
-function isReady({ node, answer }: MemberSeen, { members, waitsFor = [] }: ServiceSeen): boolean {
+function isReady({ node, answer }: ObservedMember, { members, waitsFor = [] }: ObservedService): boolean {
   if (answer.kind === 'silent' || !answer.healthy) return false;
   const views = members.map((peer) => (peer.answer.kind === 'answered' ? peer.answer.sees : undefined));
   return (
@@ -111,7 +114,7 @@ function isReady({ node, answer }: MemberSeen, { members, waitsFor = [] }: Servi
   );
 }
 
-function memberOf({ members }: ServiceSeen, name: string): string | undefined {
+function memberOf({ members }: ObservedService, name: string): string | undefined {
   const answer = members.find(({ node }) => node === name)?.answer;
   return answer?.kind === 'answered' ? answer.member : undefined;
 }

@@ -1,7 +1,7 @@
 import { pinHostKeys } from './adopt.js';
 import type { ExitCode } from '@moult/service';
 import { reportDeclined, reportOutcome } from '../program/outcome.js';
-import { noMembersSeen } from '../rollout/members.js';
+import { emptyObservation } from '../rollout/members.js';
 import { recordAcceptedLoss } from '../rollout/record-loss.js';
 import type { Account } from './cluster/account.js';
 import { findGroupBlockers } from './group-blockers.js';
@@ -11,13 +11,13 @@ import { moveOneByOne } from './move-one-by-one.js';
 import { moveNode } from './move-node.js';
 import { openAdopted } from './open-adopted.js';
 import type { AdoptedCluster, MemberNode } from './cluster/record.js';
-import { adoptableService } from './cluster/services.js';
+import { loadAdoptableService } from './cluster/services.js';
 import { findingLines, obstacleReasons } from './survey/finding.js';
 import type { ClusterSurvey } from './survey/survey-cluster.js';
 import { withAdoptedLease } from './with-adopted-lease.js';
 
 /** The survey of a cluster with data on root volumes, and the confirmation prompt for moving it. */
-export interface MoveAsked {
+export interface MoveRequest {
   readonly name: string;
   readonly survey: ClusterSurvey;
   readonly confirm: (question: string) => Promise<boolean>;
@@ -33,7 +33,7 @@ export interface MoveAsked {
  */
 export async function moveRootData(
   account: Account,
-  { name, survey, confirm, ...accepted }: MoveAsked,
+  { name, survey, confirm, ...accepted }: MoveRequest,
 ): Promise<ExitCode> {
   const { found, instances, members } = survey;
   const findings = [...survey.findings, ...(found === null ? [] : await findGroupBlockers(account, found))];
@@ -59,16 +59,16 @@ export async function moveRootData(
   const leads = (node: MemberNode): boolean =>
     members.some((one) => one.name === node.name && one.role === 'leader');
   const order = [...nodes.filter((node) => !leads(node)), ...nodes.filter(leads)];
-  const { leaveCommand = [] } = (await adoptableService(account.services, cluster.service)).adoption;
+  const { leaveCommand = [] } = (await loadAdoptableService(account.services, cluster.service)).adoption;
   await using opened = await openAdopted(account, cluster);
-  const { minBakeMs, unproved = [] } = opened.rules(noMembersSeen, '').traits;
+  const { minBakeMs, unproved = [] } = opened.rules(emptyObservation, '').traits;
   const lacksMemberId = unproved.includes('member');
   const move = (): Promise<void> =>
     withAdoptedLease(account, { cluster, command: 'move-data' }, (leased, still) =>
       moveOneByOne(
         order.map((node) => node.name),
         {
-          look: opened.look,
+          observationPorts: opened.observationPorts,
           all: cluster.nodes.map((node) => node.name),
           settleMs: minBakeMs,
           lacksMemberId,

@@ -1,15 +1,20 @@
-import { adoptedEnvironment, type KeptSnapshot, keptSnapshots, removeResource } from '@moult/aws/internal';
+import {
+  adoptedEnvironment,
+  type KeptSnapshot,
+  listKeptSnapshots,
+  removeResource,
+} from '@moult/aws/internal';
 import type { KnownRoot } from '@moult/rolling-upgrade/internal';
 import { prunableSnapshots } from '../rollout/prunable-snapshots.js';
 import type { Account } from './cluster/account.js';
 import type { AdoptedCluster } from './cluster/record.js';
 
 /** The volume snapshots that upgrades of an adopted cluster took for rollback. */
-export function snapshotsOf(
+export function listUpgradeSnapshots(
   { clients }: Account,
   { name }: AdoptedCluster,
 ): Promise<readonly KeptSnapshot[]> {
-  return keptSnapshots(clients.ec2Reads, { environment: adoptedEnvironment, cluster: name });
+  return listKeptSnapshots(clients.ec2Reads, { environment: adoptedEnvironment, cluster: name });
 }
 
 /** Deletes expired snapshots, except the rollback snapshots of `roots`. No run may be in progress. */
@@ -18,7 +23,11 @@ export async function pruneAdopted(
   cluster: AdoptedCluster,
   roots: readonly Pick<KnownRoot, 'snapshot'>[],
 ): Promise<void> {
-  const old = prunableSnapshots(await snapshotsOf(account, cluster), account.now().getTime(), new Set());
+  const old = prunableSnapshots(
+    await listUpgradeSnapshots(account, cluster),
+    account.now().getTime(),
+    new Set(),
+  );
   await removeAll(account, withoutRollbackSnapshots(old, roots));
 }
 
@@ -39,7 +48,7 @@ export async function leaveSnapshots(
   cluster: AdoptedCluster,
   what: 'keep' | 'remove',
 ): Promise<void> {
-  const all = await snapshotsOf(account, cluster);
+  const all = await listUpgradeSnapshots(account, cluster);
   if (what === 'remove') {
     await removeAll(account, all);
     return;

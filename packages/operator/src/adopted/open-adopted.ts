@@ -14,7 +14,7 @@ import type { Ports, ServiceRules } from '@moult/rolling-upgrade';
 import {
   type Machines,
   type Outcome,
-  type ServiceSeen,
+  type ObservedService,
   settingsSchema,
 } from '@moult/rolling-upgrade/internal';
 import { journalOf } from '../operations/current-run.js';
@@ -35,11 +35,11 @@ import { provideSnapshotKey } from '../rollout/snapshot-key.js';
 import type { RoleNames } from '../render/role-names.js';
 import type { Account } from './cluster/account.js';
 import { expiryLines, readShownCertificates, type Shown } from './certificate-ends.js';
-import { machineSessions } from './machine-sessions.js';
-import { memberAccess } from './cluster/member-access.js';
+import { openMachineSessions } from './machine-sessions.js';
+import { readMemberAccess } from './cluster/member-access.js';
 import { connectionOf, memberObserver, type MemberReach } from './cluster/member-reach.js';
 import { type AdoptedCluster, adoptedPlace } from './cluster/record.js';
-import { recordedService } from './cluster/services.js';
+import { loadRecordedService } from './cluster/services.js';
 
 /** How long volume snapshots are kept (ms): two weeks. Once the new version has written data, a snapshot is the only way to roll back. */
 const keepSnapshotsMs = 14 * 86_400_000;
@@ -48,13 +48,13 @@ const keepSnapshotsMs = 14 * 86_400_000;
 const sshTimeoutMs = 3_000;
 
 /** An open connection to the machines and members of an adopted cluster. */
-export interface SeenAdopted extends AsyncDisposable {
-  readonly look: ExtensiblePorts;
+export interface AdoptedConnection extends AsyncDisposable {
+  readonly observationPorts: ExtensiblePorts;
   readonly connection: ClusterConnection;
   readonly roleNames?: RoleNames;
   readonly service: DamageTable;
   /** The service's rules for the members that were observed. */
-  rules(seen: ServiceSeen, version: string): ServiceRules;
+  rules(seen: ObservedService, version: string): ServiceRules;
   /** The engine's interfaces to EC2, SSH and the service for the named run. `rules` and `memberMs` are those of its plan. */
   ports(run: string, rules: ServiceRules, memberMs?: number, acceptsLoss?: DriverInput['acceptsLoss']): Ports;
   /** Opens a client for test writes on a node. Absent if the service lacks the capability `keyValue`. */
@@ -70,11 +70,11 @@ export interface SeenAdopted extends AsyncDisposable {
 }
 
 /** Connects the engine to the machines and members of an adopted cluster. */
-export async function openAdopted(account: Account, cluster: AdoptedCluster): Promise<SeenAdopted> {
+export async function openAdopted(account: Account, cluster: AdoptedCluster): Promise<AdoptedConnection> {
   const { clients, stateBucket: bucket } = account;
   const { ec2, ec2Reads, s3 } = clients;
   const { name, unit, nodes } = cluster;
-  const service = await recordedService(account.services, cluster);
+  const service = await loadRecordedService(account.services, cluster);
   const { adoption } = service;
   const place = adoptedPlace(bucket, name);
   const clock = runnerClock();
@@ -83,8 +83,8 @@ export async function openAdopted(account: Account, cluster: AdoptedCluster): Pr
   const pins = new S3Pins(s3, { ...place, prefix: `${place.prefix}pins/` });
   const digests = new S3ArchiveDigests(s3, { ...place, prefix: `${place.prefix}carried-files/` });
   const [sshPool, access] = await Promise.all([
-    machineSessions(account, cluster, pins),
-    memberAccess(adoption, account),
+    openMachineSessions(account, cluster, pins),
+    readMemberAccess(adoption, account),
   ]);
   const deadlines = new DeadlineExtension();
   const reach: MemberReach = {
@@ -99,13 +99,13 @@ export async function openAdopted(account: Account, cluster: AdoptedCluster): Pr
   const keyValue = service.keyValue?.bind(service, connection);
   const parts = { ec2, ec2Reads, now };
   const snapshots = join(account.folder, name, 'snapshots');
-  const inside = { site, doors: sshPool, now };
+  const inside = { site, sshPool, now };
   const observer = new AdoptedObserver({ ...inside, ec2Reads, extraMs: deadlines.extraMs });
   const roots = new Ec2Roots({ ...parts, site }, { keepSnapshotsMs });
   const members = memberObserver(service, connection);
   // Certificate expiry is checked only once, however often a plan observes the members, and never during a run.
   const certificates = memoize(() => readShownCertificates(adoption, nodes, reach, connection));
-  const look = async (of: readonly string[]): Promise<ServiceSeen> => {
+  const observe = async (of: readonly string[]): Promise<ObservedService> => {
     const seen = await members.look(of);
     const more = expiryLines(await certificates(), now());
     return more.length === 0 ? seen : { ...seen, cautions: [...(seen.cautions ?? []), ...more] };
@@ -113,7 +113,7 @@ export async function openAdopted(account: Account, cluster: AdoptedCluster): Pr
   return {
     connection,
     certificates,
-    look: { clock, eyes: observer, roots, deadlines, driver: { look } },
+    observationPorts: { clock, eyes: observer, roots, deadlines, driver: { look: observe } },
     roleNames: service.roleNames,
     service,
     rules: (seen, version) => service.rules(seen, version),

@@ -31,9 +31,9 @@ const ledger: ServiceDefinition = {
   rules: () => rulesWith(1),
   driver: ({ connection }) => {
     const cautions = [`token ${connection.adopted?.login?.secret ?? 'missing'}`];
-    const look: ServiceDriver['look'] = () =>
+    const observe: ServiceDriver['look'] = () =>
       Promise.resolve({ members: [], guard: { kind: 'unread' }, unsafe: [], cautions });
-    return { look } as ServiceDriver;
+    return { look: observe } as ServiceDriver;
   },
   adoption: {
     server: { process: 'ledgerd', openFile: 'books/*.db' },
@@ -178,7 +178,7 @@ test('a service that Moult does not ship is surveyed, recorded and opened throug
     nodes: ids.map((id) => ({ name: `book-${id}`, api: { scheme: 'http', host: '127.0.0.1', port: 7000 } })),
   });
   await using opened = await openAdopted(account, record);
-  const seen = await opened.look.driver.look([]);
+  const seen = await opened.observationPorts.driver.look([]);
   expect(seen.cautions).toEqual(['token t-1']);
   expect(opened.rules(seen, '').traits.electionTimeoutMs).toBe(7_000);
   expect(opened.writer).toBeUndefined();

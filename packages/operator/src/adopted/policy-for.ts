@@ -4,21 +4,21 @@ import { alarmScope } from '../checks/runner-checks.js';
 import type { Account } from './cluster/account.js';
 import { accessParameter } from './cluster/member-access.js';
 import type { AdoptedCluster } from './cluster/record.js';
-import { adoptableService } from './cluster/services.js';
+import { loadAdoptableService } from './cluster/services.js';
 import { groupsOf } from './group-blockers.js';
 
 /**
  * Returns the least-privilege IAM policy for upgrading the cluster. If `images` is `checked`, it includes the permissions for
  * `check-image`.
  */
-export async function policyFor(
+export async function buildAdoptedPolicy(
   { id, region, stateBucket, stateBucketOwner, environment, services, checks, via }: Account,
   { name, nodes, unit, service }: AdoptedCluster,
   images: 'checked' | 'unchecked' = 'unchecked',
 ): Promise<PolicyDocument> {
   const site = { name, unit, nodes };
   const groups = groupsOf({ nodes });
-  const { adoption } = await adoptableService(services, service);
+  const { adoption } = await loadAdoptableService(services, service);
   const parameter = accessParameter(adoption.login, environment);
   const place = { partition: partitionOf(region), account: id, region };
   const policy = adoptedPolicy({

@@ -1,13 +1,13 @@
 import { consulRules } from '@moult/consul-probe';
-import { type MemberSeen, nothingYet, replay } from '@moult/rolling-upgrade/internal';
+import { type ObservedMember, nothingYet, replay } from '@moult/rolling-upgrade/internal';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
-import { refuseDowngrade, writtenVersions } from './refuse-downgrade.js';
+import { refuseDowngrade, findWrittenVersions } from './refuse-downgrade.js';
 
 const rules = consulRules({ version: '1.7.3', electionTimeoutMs: 5_000 });
 
 function check(answer: object, versions: Readonly<Record<string, string>> = {}): () => void {
-  const members = [{ node: 'a', at: 0, answer }] as MemberSeen[];
+  const members = [{ node: 'a', at: 0, answer }] as ObservedMember[];
   const written = new Map(Object.entries(versions));
   return () => refuseDowngrade(rules, { members }, { to: '1.7.3', written }, ['not aborted']);
 }
@@ -39,5 +39,5 @@ test.each([
   world.time.pass(60_000);
   if (fault === 'lost') world.lose('kv-1');
   const progress = replay(nothingYet, await world.journal.read(0));
-  expect([...(await writtenVersions(scenario.hands().ports, progress))]).toEqual(expected);
+  expect([...(await findWrittenVersions(scenario.hands().ports, progress))]).toEqual(expected);
 });

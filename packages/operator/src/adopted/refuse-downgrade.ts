@@ -1,10 +1,10 @@
 import { describeRefusal, gather, type ServiceRules } from '@moult/rolling-upgrade';
 import {
-  type GuestSeen,
+  type ObservedGuest,
   hasPassed,
-  type LookPorts,
+  type ObservationPorts,
   type Progress,
-  type ServiceSeen,
+  type ObservedService,
 } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { observeUntilHealthy } from '../rollout/observe-until-healthy.js';
@@ -21,9 +21,9 @@ export async function requireDowngradable(
   to: string,
 ): Promise<void> {
   const isOver = progress.plan === null || progress.phase.kind === 'finished';
-  const written = await writtenVersions(opened.look, progress);
+  const written = await findWrittenVersions(opened.observationPorts, progress);
   if (isOver && written.size === 0) return;
-  const seen = await opened.look.driver.look(cluster.nodes.map(({ name }) => name));
+  const seen = await opened.observationPorts.driver.look(cluster.nodes.map(({ name }) => name));
   // If the upgrade has finished and every member that ran the new version responds, no check is needed here: the rollback plan checks those
   // members.
   if (isOver && !seen.members.some(({ node, answer }) => answer.kind === 'silent' && written.has(node)))
@@ -43,7 +43,7 @@ export async function requireOwnVersions(
   for (const { node, serviceVersion: to } of nodeTargets.filter(
     (one) => one.serviceVersion !== serviceVersion,
   )) {
-    const seen = await opened.look.driver.look(cluster.nodes.map(({ name }) => name));
+    const seen = await opened.observationPorts.driver.look(cluster.nodes.map(({ name }) => name));
     const members = seen.members.filter(
       ({ answer }) => answer.kind === 'answered' && answer.version !== serviceVersion,
     );
@@ -57,8 +57,8 @@ export async function requireOwnVersions(
  * Finds the nodes that an unfinished upgrade left out of service on a new root volume, with the service version that may have written to
  * their data. The instance is queried too, because a member can serve and crash between two observations.
  */
-export async function writtenVersions(
-  look: LookPorts,
+export async function findWrittenVersions(
+  observationPorts: ObservationPorts,
   progress: Progress,
 ): Promise<ReadonlyMap<string, string>> {
   const { plan, subjects } = progress;
@@ -66,9 +66,9 @@ export async function writtenVersions(
     ([, { stage, root }]) => stage === 'out' && root?.course === 'forth' && root.now !== null,
   );
   if (plan === null || out.length === 0) return new Map();
-  const first = await gather(look, plan, new Set(out.map(([node]) => node)));
+  const first = await gather(observationPorts, plan, new Set(out.map(([node]) => node)));
   const isComplete = first.guests.every(({ answer }) => answer.kind === 'answered');
-  const { guests } = isComplete ? first : await observeUntilHealthy(look, plan);
+  const { guests } = isComplete ? first : await observeUntilHealthy(observationPorts, plan);
   const versions = new Map<string, string>();
   for (const [node, { steps }] of out) {
     const from = plan.moves.find((move) => move.node === node)?.from;
@@ -82,7 +82,11 @@ export async function writtenVersions(
 }
 
 /** Safety rule: once the data was mounted, an instance that does not answer may have written to it. */
-function mayHaveWritten(guest: GuestSeen['answer'] | undefined, progress: Progress, node: string): boolean {
+function mayHaveWritten(
+  guest: ObservedGuest['answer'] | undefined,
+  progress: Progress,
+  node: string,
+): boolean {
   return guest?.kind === 'answered' ? guest.dataWritten === 'yes' : hasPassed(progress, node, 'mount-volume');
 }
 
@@ -93,7 +97,7 @@ function mayHaveWritten(guest: GuestSeen['answer'] | undefined, progress: Progre
  */
 export function refuseDowngrade(
   rules: Pick<ServiceRules, 'wayBack'>,
-  { members, facts }: Pick<ServiceSeen, 'facts' | 'members'>,
+  { members, facts }: Pick<ObservedService, 'facts' | 'members'>,
   { to, written }: { readonly to: string; readonly written: ReadonlyMap<string, string> },
   more: readonly string[],
 ): void {

@@ -1,4 +1,4 @@
-import type { LookPorts, Progress } from '@moult/rolling-upgrade/internal';
+import type { ObservationPorts, Progress } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { type CommandHints, reasonPlaceholder } from '../render/command-hints.js';
 
@@ -7,7 +7,7 @@ import { type CommandHints, reasonPlaceholder } from '../render/command-hints.js
  * @throws {CommandFailed} (4) that names such nodes, and how they come back.
  */
 export async function refuseStranded(
-  look: Pick<LookPorts, 'driver'>,
+  observation: Pick<ObservationPorts, 'driver'>,
   progress: Progress,
   hints: CommandHints,
 ): Promise<void> {
@@ -15,7 +15,7 @@ export async function refuseStranded(
   const names = progress.phase.kind === 'halted' ? strandedNodes(progress) : [];
   if (names.length === 0) return;
   // Queries the members, because an operator may have restarted a stopped one by hand.
-  const { members } = await look.driver.look(names);
+  const { members } = await observation.driver.look(names);
   const stopped = members.flatMap(({ node, answer }) =>
     answer.kind === 'answered' && answer.healthy ? [] : [node],
   );

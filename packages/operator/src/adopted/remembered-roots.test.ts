@@ -7,14 +7,14 @@ import { controlRun } from '../rollout/control-run.js';
 import { planRollout } from '../rollout/plan-rollout.js';
 import { rollBackCluster } from '../rollout/rollback.js';
 import { startRun } from '../rollout/run-rollout.js';
-import { clusterStatus } from '../rollout/status.js';
+import { printClusterStatus } from '../rollout/status.js';
 import { adoptedScenario, managedOf } from '../testing/adopted-scenario.js';
 import { clusterTags } from '../testing/recorded-session.js';
 import { instanceSurvey } from '../testing/surveys.js';
 import { adopt } from './adopt.js';
 import { adoptedTarget } from './adopted-target.js';
 import { checkImage } from './check-image.js';
-import { imageFor } from './choose-image.js';
+import { chooseAdoptedImage } from './choose-image.js';
 import { listAdopted, type MemberNode } from './cluster/record.js';
 import { readRootHistory, rootHistoryKey } from './cluster/root-history.js';
 import { releaseAdopted } from './commands.js';
@@ -54,8 +54,8 @@ async function createWorld() {
   const abortEarly = async (command: () => Promise<number>): Promise<void> => {
     const { interrupts } = session.account;
     const before = world.stopped.length;
-    const wish = () => (world.stopped.length > before ? 'safe-point' : 'none');
-    Object.assign(session.account, { interrupts: { ...interrupts, wish } });
+    const readStopRequest = () => (world.stopped.length > before ? 'safe-point' : 'none');
+    Object.assign(session.account, { interrupts: { ...interrupts, wish: readStopRequest } });
     await command();
     Object.assign(session.account, { interrupts });
     await controlRun(await managedOf(session), { kind: 'abort', because: 'test' });
@@ -184,17 +184,17 @@ test('status advises no rollback while another adopted node is unreachable', asy
   const world = await createWorld();
   await leaveNodeOut(world);
   world.scenario.world.lose('kv-3');
-  await clusterStatus(await managedOf(world.session), () => undefined);
+  await printClusterStatus(await managedOf(world.session), () => undefined);
   expect(world.lines.at(-1)).toMatch(/^Decide whether to replace kv-3,/);
 });
 
 test('an alarm that blocks the rollback after an abort does not lead back to status', async () => {
   const world = await createWorld();
   await leaveNodeOut(world);
-  const { driver } = world.session.opened.look;
-  const look = driver.look.bind(driver);
+  const { driver } = world.session.opened.observationPorts;
+  const observe = driver.look.bind(driver);
   const unsafe = [{ node: 'kv-2', setting: 'alarm', value: 'NOSPACE', because: 'full' }];
-  driver.look = async (nodes) => ({ ...(await look(nodes)), unsafe });
+  driver.look = async (nodes) => ({ ...(await observe(nodes)), unsafe });
   await expect(world.rollBack()).rejects.toMatchObject({ reasons: ['unsafe-setting'], next: undefined });
 });
 
@@ -222,7 +222,7 @@ test('an unreadable history blocks only an adoption that may need it', async () 
 test('a revoked image is neither planned nor checked', async () => {
   const { ec2, session, upgrade } = await createWorld();
   ec2.Images = [revoked];
-  const image = await imageFor(session.account, session.cluster, 'ami-2');
+  const image = await chooseAdoptedImage(session.account, session.cluster, 'ami-2');
   const refusal = { exitCode: 4, reasons: ['image-not-releasable'] };
   await expect(upgrade(image)).rejects.toMatchObject(refusal);
   await expect(checkImage(session.account, session.cluster, image)).rejects.toMatchObject(refusal);

@@ -14,7 +14,7 @@ import {
   type RootHistory,
   writeRootHistory,
 } from './cluster/root-history.js';
-import { snapshotsOf } from './old-snapshots.js';
+import { listUpgradeSnapshots } from './old-snapshots.js';
 import type { ClusterSurvey } from './survey/survey-cluster.js';
 
 /** Stores what the journal knows about the root volumes, before a release deletes it. Without a run, the stored history is still current. */
@@ -58,7 +58,7 @@ export async function inheritRoots(
   if (readable.length === 0 && errors.length === 0) return;
   const own = await readRootHistory(account, cluster.name);
   const all = [...own.roots, ...readable];
-  const snapshots = own.roots.length === 0 ? [] : await snapshotsOf(account, cluster);
+  const snapshots = own.roots.length === 0 ? [] : await listUpgradeSnapshots(account, cluster);
   const roots = cluster.nodes.flatMap(
     ({ name: node, instance, volume: dataVolume }): readonly RememberedRoot[] => {
       const attached = instances.find(({ id }) => id === instance)?.root;

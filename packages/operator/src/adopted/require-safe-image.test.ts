@@ -5,7 +5,7 @@ import { awsClients, named } from '../testing/aws-clients.js';
 import { MemoryObjects } from '../testing/memory-objects.js';
 import { checkImage } from './check-image.js';
 import type { AdoptedCluster } from './cluster/record.js';
-import { type ImageVerdict, storedVerdict } from './image-verdicts.js';
+import { type ImageVerdict, readStoredVerdict } from './image-verdicts.js';
 import { previewImageCheck, requireSafeImage } from './require-safe-image.js';
 import * as trials from './trial.js';
 
@@ -25,7 +25,7 @@ function withoutTrials(store = new MemoryObjects(), userData = 'YQ==') {
 
 async function remembering(kind: ImageVerdict['kind']): Promise<MemoryObjects> {
   const store = new MemoryObjects();
-  await (await storedVerdict(withoutTrials(store), cluster, 'ami-1')).write({ kind, because: 'seen' });
+  await (await readStoredVerdict(withoutTrials(store), cluster, 'ami-1')).write({ kind, because: 'seen' });
   return store;
 }
 
@@ -43,7 +43,7 @@ test.each([requireSafeImage, previewImageCheck])('%o checks the unit of every ro
     { ...node, unit: 'arbiter', mount: { at: '/srv/arbiter' } },
   ] as unknown as AdoptedCluster['nodes'];
   const account = withoutTrials(await remembering('safe'));
-  const stored = await storedVerdict(account, { ...cluster, nodes: other }, 'ami-1');
+  const stored = await readStoredVerdict(account, { ...cluster, nodes: other }, 'ami-1');
   expect(stored.verdict).toBeNull();
   await stored.write({ kind: 'unsafe', because: 'seen' });
   const mixed = { ...cluster, nodes: [...cluster.nodes, ...other] };
@@ -60,8 +60,8 @@ test('an image that is known to be safe needs no second trial', async () => {
 
 test('a verdict holds only for its image and its user data', async () => {
   const store = await remembering('safe');
-  expect((await storedVerdict(withoutTrials(store), cluster, 'ami-2')).verdict).toBeNull();
-  expect((await storedVerdict(withoutTrials(store, 'Yg=='), cluster, 'ami-1')).verdict).toBeNull();
+  expect((await readStoredVerdict(withoutTrials(store), cluster, 'ami-2')).verdict).toBeNull();
+  expect((await readStoredVerdict(withoutTrials(store, 'Yg=='), cluster, 'ami-1')).verdict).toBeNull();
 });
 
 const unchecked = { exitCode: 4, reasons: ['image-unchecked'] };
@@ -71,7 +71,7 @@ test('without the permissions for a trial the upgrade is refused, and nothing is
   const refusal = requireSafeImage(account, candidate);
   await expect(refusal).rejects.toMatchObject(unchecked);
   await expect(refusal).rejects.toThrow(/policy[^]*--accept-loss ami-1/);
-  expect((await storedVerdict(account, cluster, 'ami-1')).verdict).toBeNull();
+  expect((await readStoredVerdict(account, cluster, 'ami-1')).verdict).toBeNull();
 });
 
 test.each([requireSafeImage, previewImageCheck])(
@@ -111,7 +111,7 @@ test('a plan lists the carried files, and after a trial those of the image that 
   const account = withoutTrials();
   await previewImageCheck(account, carrying);
   expect(account.lines).toContain('    /etc/a.pem');
-  const { write } = await storedVerdict(account, cluster, 'ami-1');
+  const { write } = await readStoredVerdict(account, cluster, 'ami-1');
   await write({ kind: 'safe', because: 'seen', overwritten: ['/etc/etcd.env'] });
   await previewImageCheck(account, carrying);
   expect(account.lines.slice(-2)).toEqual(['they overwrite these files of ami-1:', '    /etc/etcd.env']);

@@ -1,11 +1,11 @@
-import { makeMachineWithoutData, overwrittenFiles, tryEmptyStart } from '@moult/aws/internal';
+import { makeMachineWithoutData, listOverwrittenFiles, tryEmptyStart } from '@moult/aws/internal';
 import { errorMessage, type Image } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { cautionLine } from '../render/plan-lines.js';
 import type { Account } from './cluster/account.js';
 import { type AdoptedCluster, splitByUnit } from './cluster/record.js';
 import { dropInLines, ofAllNodes } from './image-requirements.js';
-import { type ImageVerdict, storedVerdict } from './image-verdicts.js';
+import { type ImageVerdict, readStoredVerdict } from './image-verdicts.js';
 import { modelNode, pollTrial, withTrial, withTrialLease } from './trial.js';
 
 /** An image to be checked for an adopted cluster. */
@@ -29,7 +29,7 @@ export async function requireSafeImage(account: Account, candidate: Candidate): 
 async function requireSafeUnit(account: Account, candidate: Candidate): Promise<void> {
   const { cluster, image } = candidate;
   const stored = async (): Promise<ImageVerdict | null> =>
-    (await storedVerdict(account, cluster, image.id)).verdict;
+    (await readStoredVerdict(account, cluster, image.id)).verdict;
   const withoutTrial = async (error: unknown): Promise<ImageVerdict> => {
     if (account.interrupts.first.aborted || (error instanceof CommandFailed && !isUnreachable(error)))
       throw error;
@@ -56,7 +56,7 @@ export async function previewImageCheck(account: Account, candidate: Candidate):
 
 async function previewUnitCheck(account: Account, candidate: Candidate): Promise<void> {
   const { cluster, image } = candidate;
-  const { verdict } = await storedVerdict(account, cluster, image.id);
+  const { verdict } = await readStoredVerdict(account, cluster, image.id);
   if (verdict !== null) {
     refuseUndecided(candidate, verdict);
     applyVerdict(account, candidate, verdict);
@@ -75,7 +75,7 @@ async function previewUnitCheck(account: Account, candidate: Candidate): Promise
  */
 export async function bootWithoutData(account: Account, candidate: Candidate): Promise<ImageVerdict> {
   const { cluster, image } = candidate;
-  const { write } = await storedVerdict(account, cluster, image.id);
+  const { write } = await readStoredVerdict(account, cluster, image.id);
   return withTrial(account, candidate, async (request) => {
     const instance = await makeMachineWithoutData(request);
     account.say(`${image.name} boots on ${instance} without a data volume and without access to the members`);
@@ -83,7 +83,7 @@ export async function bootWithoutData(account: Account, candidate: Candidate): P
     const { answer, wasReached } = await pollTrial(account, cluster, async (sessions) => {
       const seen = await tryEmptyStart(sessions, cluster.unit, node);
       if (seen.kind === 'again' || node.files.length === 0) return seen;
-      return overwrittenFiles(sessions, node).then(
+      return listOverwrittenFiles(sessions, node).then(
         (overwritten) => ({ ...seen, overwritten }),
         // A failure to list the overwritten files is ignored, because the result of the trial boot is valid without them.
         () => seen,
@@ -185,9 +185,9 @@ function linesToAdd(cluster: AdoptedCluster): readonly string[] {
   ];
 }
 
-function trialFailureReason({ typed }: Account, error: unknown): string {
+function trialFailureReason({ hints }: Account, error: unknown): string {
   const isDenied = error instanceof Error && error.name === 'UnauthorizedOperation';
   return isDenied
-    ? `the credentials may not start a trial machine (${typed.other('policy')} prints the permissions)`
+    ? `the credentials may not start a trial machine (${hints.other('policy')} prints the permissions)`
     : errorMessage(error);
 }

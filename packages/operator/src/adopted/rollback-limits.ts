@@ -1,12 +1,12 @@
-import { adoptedEnvironment, keptSnapshots } from '@moult/aws/internal';
+import { adoptedEnvironment, listKeptSnapshots } from '@moult/aws/internal';
 import type { ServiceRules } from '@moult/rolling-upgrade';
-import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedService } from '@moult/rolling-upgrade/internal';
 import type { Account } from './cluster/account.js';
 import type { AdoptedCluster } from './cluster/record.js';
 
 /** Returns a warning for each running version that `rollback` can no longer restore after the upgrade to `target`. Pure. */
 export function rollbackCautions(
-  { members }: ServiceSeen,
+  { members }: ObservedService,
   rules: ServiceRules,
   target: string,
 ): readonly string[] {
@@ -36,7 +36,7 @@ export async function restoreLines(
   planHash: string | undefined,
 ): Promise<readonly string[]> {
   const volumes = nodes.map(({ volume }) => volume);
-  const all = await keptSnapshots(clients.ec2Reads, {
+  const all = await listKeptSnapshots(clients.ec2Reads, {
     environment: adoptedEnvironment,
     cluster: name,
     volumes,

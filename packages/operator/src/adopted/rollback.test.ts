@@ -2,7 +2,7 @@ import { S3Lease } from '@moult/aws';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
 import { consul } from '@moult/consul-probe/service';
-import { currentRun, newRun } from '../operations/current-run.js';
+import { observeCurrentRun, newRun } from '../operations/current-run.js';
 import { rollBackCluster } from '../rollout/rollback.js';
 import { describeSituation } from '../rollout/status.js';
 import { holderName } from '../account/stale-lease.js';
@@ -19,11 +19,11 @@ const alive = holderName('operator', new Date(0));
 // The lease holder name of a dead process: its process id is above the kernel's limit of 2^22, so it cannot exist.
 const killed = alive.replace(`-${String(process.pid)}-`, '-4194305-');
 
-function consulSession(nodes: readonly object[], look: object): AdoptedSession {
+function consulSession(nodes: readonly object[], observation: object): AdoptedSession {
   return {
     account: { ...adoptedAccount(), clients: recordedSession({}).session.clients },
     cluster: { name: 'kv', service: 'consul', nodes },
-    opened: { look, rules: consul.rules.bind(consul) },
+    opened: { look: observation, rules: consul.rules.bind(consul) },
   } as unknown as AdoptedSession;
 }
 
@@ -37,8 +37,8 @@ async function runningUpgrade(holder: string | null) {
   const { service } = await scenario.observe();
   const work = consulSession(plan.nodes, { driver: { look: () => Promise.resolve(service) } });
   const records = runRecordsOf(work.account, work.cluster);
-  const after = await currentRun(records);
-  const { journal } = newRun({ ...work.account, hints: work.account.typed }, records, {
+  const after = await observeCurrentRun(records);
+  const { journal } = newRun({ ...work.account, hints: work.account.hints }, records, {
     intent: 'upgrade',
     release: '2',
     after,
@@ -64,7 +64,7 @@ test.each([null, killed])(
   async (holder) => {
     const { work, records } = await runningUpgrade(holder);
     await expect(rollbackAdopted(work)).rejects.toMatchObject({ reasons: ['no-way-back'] });
-    expect((await currentRun(records)).progress.phase).toEqual({ kind: 'running' });
+    expect((await observeCurrentRun(records)).progress.phase).toEqual({ kind: 'running' });
   },
 );
 
@@ -80,8 +80,8 @@ test('after an abort, rollback refuses to downgrade a member that wrote and then
   await scenario.runOnce(null);
   const work = consulSession(plan.nodes, scenario.hands().ports);
   const records = runRecordsOf(work.account, work.cluster);
-  const after = await currentRun(records);
-  const { journal } = newRun({ ...work.account, hints: work.account.typed }, records, {
+  const after = await observeCurrentRun(records);
+  const { journal } = newRun({ ...work.account, hints: work.account.hints }, records, {
     intent: 'upgrade',
     release: '2',
     after,

@@ -5,7 +5,7 @@ import type { Account } from './cluster/account.js';
 import { runRecordsOf } from './managed-adopted.js';
 import { openAdopted } from './open-adopted.js';
 import type { AdoptedCluster } from './cluster/record.js';
-import { recordedService } from './cluster/services.js';
+import { loadRecordedService } from './cluster/services.js';
 
 /** The prefix of the sentinel keys that drivers write, one per node of a plan. */
 const prefix = 'moult/sentinel/';
@@ -31,7 +31,7 @@ export async function removeSentinels(account: Account, cluster: AdoptedCluster)
 
 /** A described service has no sentinel keys, and no call that deletes its marker. A missing description must not block the release. */
 async function mentionMarker(account: Account, cluster: AdoptedCluster): Promise<void> {
-  const service = await recordedService(account.services, cluster).catch(() => undefined);
+  const service = await loadRecordedService(account.services, cluster).catch(() => undefined);
   if (service?.markerWrites !== undefined)
     account.say(`any data from the description's marker.write stays in ${cluster.name}, and can be deleted`);
 }

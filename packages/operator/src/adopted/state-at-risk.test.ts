@@ -1,6 +1,6 @@
 import { S3SettingsJournal } from '@moult/aws/internal';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { currentRun } from '../operations/current-run.js';
+import { observeCurrentRun } from '../operations/current-run.js';
 import { assignCluster } from '../rollout/admit-action.js';
 import { planRollout, upgradeRequest } from '../rollout/plan-rollout.js';
 import { startRun } from '../rollout/run-rollout.js';
@@ -18,9 +18,9 @@ const acceptance = 'The loss of feed is accepted';
 async function createCluster(): Promise<AdoptedScenario> {
   const adopted = await adoptedScenario('');
   const { service } = adopted.scenario.world;
-  const look = service.look.bind(service);
+  const observe = service.look.bind(service);
   const atRisk = [{ name: 'feed', says: 'The slot feed is lost.' }];
-  vi.spyOn(service, 'look').mockImplementation((nodes) => ({ ...look(nodes), atRisk }));
+  vi.spyOn(service, 'look').mockImplementation((nodes) => ({ ...observe(nodes), atRisk }));
   return adopted;
 }
 
@@ -35,7 +35,7 @@ test('an upgrade of an adopted cluster is refused until the loss is accepted, wh
   const ports = vi.spyOn(session.opened, 'ports');
   const deployment = await cluster.resume({} as never);
   expect(await startRun(cluster, { target: { ...target, deployment }, planned, last: cluster.last })).toBe(0);
-  expect((await currentRun(cluster.records)).progress.plan?.cautions.join()).toContain(acceptance);
+  expect((await observeCurrentRun(cluster.records)).progress.plan?.cautions.join()).toContain(acceptance);
   expect(['feed', 'other'].map((name) => ports.mock.lastCall?.[3]?.(name))).toEqual([true, false]);
 });
 

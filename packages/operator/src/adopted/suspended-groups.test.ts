@@ -12,7 +12,7 @@ import { moveRootData } from './move-root-data.js';
 import type { ClusterSurvey } from './survey/survey-cluster.js';
 import {
   areAllNodesBack,
-  suspensionLines,
+  describeSuspension,
   resumeGroups,
   suspendGroups,
   withGroupsSuspended,
@@ -47,7 +47,7 @@ test('after a killed command the next one resumes the processes, except those su
   const next = { ...account, holder: 'next' };
   await suspendGroups(next, cluster);
   await resumeGroups(next, cluster);
-  expect([[...group.suspended], await suspensionLines(next, cluster)]).toEqual([['AZRebalance'], []]);
+  expect([[...group.suspended], await describeSuspension(next, cluster)]).toEqual([['AZRebalance'], []]);
 });
 
 // Safety rule: resuming Auto Scaling would terminate a node that an aborted run has left out of service.
@@ -72,7 +72,7 @@ test('a deleted group is forgotten', async () => {
   await suspendGroups(account, cluster);
   group.isDeleted = true;
   await resumeGroups(account, cluster);
-  expect(await suspensionLines(account, cluster)).toEqual([]);
+  expect(await describeSuspension(account, cluster)).toEqual([]);
 });
 
 test.each([

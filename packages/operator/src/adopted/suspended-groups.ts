@@ -129,7 +129,7 @@ export async function resumeGroups(
     account.say(`waiting ${String(seconds)} s ${reason}`);
     await pause(seconds * 1000, account.interrupts.first).catch(() => {
       const says = `Interrupted: Auto Scaling stays suspended for ${names.join(', ')}.`;
-      throw CommandFailed.of('interrupted', 130, says, account.typed.again);
+      throw CommandFailed.of('interrupted', 130, says, account.hints.again);
     });
     return (await readNote(account, cluster))[0]?.holder === noted[0]?.holder;
   };
@@ -182,7 +182,10 @@ function refuseUnhealthy(
 }
 
 /** The status line about suspended Auto Scaling groups; empty if there are none. */
-export async function suspensionLines(account: Account, cluster: AdoptedCluster): Promise<readonly string[]> {
+export async function describeSuspension(
+  account: Account,
+  cluster: AdoptedCluster,
+): Promise<readonly string[]> {
   if (groupsOf(cluster).length === 0) return [];
   const names = (await readNote(account, cluster)).map(({ name }) => name);
   if (names.length === 0) return [];

@@ -11,17 +11,17 @@ import {
 } from '@moult/aws/internal';
 import type { Image } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
-import { lastAnswer } from '../program/last-answer.js';
+import { pollForLastAnswer } from '../program/last-answer.js';
 import type { Account } from './cluster/account.js';
 import type { AdoptedCluster } from './cluster/record.js';
-import { machineSessions } from './machine-sessions.js';
+import { openMachineSessions } from './machine-sessions.js';
 import { withAdoptedLease } from './with-adopted-lease.js';
 
 /** After this time (ms), `moult sweep` may remove a trial instance that a killed command left behind. */
 const lifeMs = 2 * 3_600_000;
 
 /** Deadline for a trial instance's result (ms). */
-const patienceMs = 300_000;
+const resultDeadlineMs = 300_000;
 
 /** Runs an image's trial boots under a lease, because two concurrent trials would terminate each other's instance. */
 export function withTrialLease<Value>(
@@ -50,8 +50,8 @@ export async function withTrial<Value>(
   const { clients, say, interrupts } = account;
   const environment = trialEnvironment(cluster.name);
   const remove = async (): Promise<void> => {
-    for (const thing of await listResources(clients.ec2Reads, environment))
-      await removeResource(clients.ec2, thing);
+    for (const resource of await listResources(clients.ec2Reads, environment))
+      await removeResource(clients.ec2, resource);
   };
   const tagsFor = (ms: number): TrialRequest['tags'] => ({
     Name: `check of ${image.name}`,
@@ -88,7 +88,7 @@ export async function pollTrial<Answer extends { readonly kind: string }>(
 ): Promise<{ readonly answer: Answer; readonly wasReached: boolean }> {
   // A trial instance's SSH host keys are read from its console, and are not stored.
   const nothingKept: Pins = { keysOf: () => Promise.resolve(null), pin: (_, keys) => Promise.resolve(keys) };
-  await using sshPool = await machineSessions(account, cluster, nothingKept);
+  await using sshPool = await openMachineSessions(account, cluster, nothingKept);
   const seen = { wasReached: false };
   const sessions: RootSessionSource = {
     open: async (instance, limitMs) => {
@@ -98,10 +98,10 @@ export async function pollTrial<Answer extends { readonly kind: string }>(
     },
     drop: (instance) => sshPool.drop(instance),
   };
-  const answer = await lastAnswer(
+  const answer = await pollForLastAnswer(
     () => check(sessions),
     ({ kind }) => kind !== 'again' && kind !== 'unknown',
-    { what: cluster.unit, everyMs: 2_000, deadlineMs: patienceMs, signal: account.interrupts.first },
+    { what: cluster.unit, everyMs: 2_000, deadlineMs: resultDeadlineMs, signal: account.interrupts.first },
   );
   return { answer, ...seen };
 }

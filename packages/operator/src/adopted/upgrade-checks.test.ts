@@ -1,8 +1,8 @@
 import { etcd } from '@moult/etcd-probe/service';
-import { type LookPorts, nothingYet, type Progress } from '@moult/rolling-upgrade/internal';
+import { type ObservationPorts, nothingYet, type Progress } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
 import { type CommandFailed } from '@moult/service';
-import type { RunSeen } from '../operations/current-run.js';
+import type { ObservedRun } from '../operations/current-run.js';
 import { planRollout } from '../rollout/plan-rollout.js';
 import { upgradeCluster } from '../rollout/upgrade.js';
 import { managedOf } from '../testing/adopted-scenario.js';
@@ -10,10 +10,10 @@ import { adoptedAccount } from '../testing/adopted-account.js';
 import { type AwsAnswers, awsClients, named } from '../testing/aws-clients.js';
 import { checkReplacement } from './check-replacement.js';
 import type { AdoptedCluster } from './cluster/record.js';
-import { storedVerdict } from './image-verdicts.js';
-import type { SeenAdopted } from './open-adopted.js';
+import { readStoredVerdict } from './image-verdicts.js';
+import type { AdoptedConnection } from './open-adopted.js';
 import { adoptedTarget } from './adopted-target.js';
-import { imageFor } from './choose-image.js';
+import { chooseAdoptedImage } from './choose-image.js';
 
 // These tests cover the checks that `plan`, `upgrade` and `rollback` run before their first change, on a cluster with this one node.
 
@@ -63,7 +63,7 @@ function accountWith({ instance = {}, ami = {}, ...answers }: Readonly<Record<st
 }
 
 /** A fake connection to a cluster whose member reports this version. With null, neither the instance nor the member responds. */
-function openedWith(version: string | null): SeenAdopted {
+function openedWith(version: string | null): AdoptedConnection {
   const silent = { kind: 'silent', because: 'timed out' } as const;
   const volume = { kind: 'mounted', cluster: 'kv', node: 'kv-1' } as const;
   const guest = {
@@ -101,7 +101,7 @@ function openedWith(version: string | null): SeenAdopted {
     history: 'initialised',
   } as const;
   const members = [{ node: 'kv-1', at: 0, answer: version === null ? silent : { ...member, version } }];
-  const look: LookPorts = {
+  const observationPorts: ObservationPorts = {
     clock: { now: () => 0, sleep: () => Promise.resolve() },
     eyes: {
       cloud: () =>
@@ -119,12 +119,12 @@ function openedWith(version: string | null): SeenAdopted {
     },
     driver: { look: () => Promise.resolve({ members, guard: { kind: 'not-needed' }, unsafe: [] }) },
   };
-  return { look, rules: etcd.rules.bind(etcd) } as SeenAdopted;
+  return { observationPorts, rules: etcd.rules.bind(etcd) } as AdoptedConnection;
 }
 
 function planned(running: string | null, serviceVersion: string) {
   const session = { account: accountWith(), cluster, opened: openedWith(running) };
-  const last = { progress: nothingYet } as RunSeen;
+  const last = { progress: nothingYet } as ObservedRun;
   return planRollout(adoptedTarget(session, { image, serviceVersion }), { intent: 'upgrade', last });
 }
 
@@ -158,7 +158,7 @@ test.each([
     'boot mode uefi, which m5.large does not support',
   ],
 ])('an image is refused with %j', async (differences, text) => {
-  await expect(imageFor(accountWith(differences), cluster, 'ami-2')).rejects.toMatchObject(
+  await expect(chooseAdoptedImage(accountWith(differences), cluster, 'ami-2')).rejects.toMatchObject(
     failure('image-incompatible', text),
   );
 });
@@ -168,13 +168,13 @@ test('an image may be deprecated, add features, and have the product code of the
     instance: product,
     ami: { ...product, SriovNetSupport: 'simple', BootMode: 'uefi-preferred' },
   });
-  expect(await imageFor(account, cluster, 'ami-2')).toMatchObject({ id: 'ami-2' });
+  expect(await chooseAdoptedImage(account, cluster, 'ami-2')).toMatchObject({ id: 'ami-2' });
   expect(account.lines).toEqual([]);
 });
 
 test('another boot mode is only a warning if the policy does not allow DescribeInstanceTypes', async () => {
   const account = accountWith({ ami: { BootMode: 'uefi' } });
-  await imageFor(account, cluster, 'ami-2');
+  await chooseAdoptedImage(account, cluster, 'ami-2');
   expect(account.lines).toEqual([expect.stringContaining('changes the boot mode to uefi')]);
 });
 
@@ -251,7 +251,7 @@ test('a refused rollback names the snapshots of the data from the last upgrade',
   });
   const last = {
     progress: { ...nothingYet, plan: { hash: 'p1', moves: [], nodes: [] } } as unknown as Progress,
-  } as RunSeen;
+  } as ObservedRun;
   const target = adoptedTarget(
     { account, cluster, opened: openedWith('3.5.30') },
     { image, serviceVersion: '3.4.23' },
@@ -264,7 +264,7 @@ test('a refused rollback names the snapshots of the data from the last upgrade',
 // Safety rule: no member is stopped for an image that would start it without its data.
 test('an upgrade to an image that is known to be unsafe is refused before it begins', async () => {
   const account = accountWith(dryRun(named('DryRunOperation', '')));
-  await (await storedVerdict(account, cluster, 'ami-2')).write({ kind: 'unsafe', because: 'it started' });
+  await (await readStoredVerdict(account, cluster, 'ami-2')).write({ kind: 'unsafe', because: 'it started' });
   const work = { account, cluster, opened: openedWith('3.5.16') } as const;
   await expect(upgradeCluster(await managedOf(work, { image: 'ami-2' }))).rejects.toMatchObject({
     reasons: ['image-starts-without-data'],
@@ -273,7 +273,7 @@ test('an upgrade to an image that is known to be unsafe is refused before it beg
 
 test('plan and upgrade take an image whose trial has no result only with --accept-loss, which the plan records', async () => {
   const account = accountWith(dryRun(named('DryRunOperation', '')));
-  await (await storedVerdict(account, cluster, 'ami-2')).write({ kind: 'undecided', because: 'it hung' });
+  await (await readStoredVerdict(account, cluster, 'ami-2')).write({ kind: 'undecided', because: 'it hung' });
   const work = { account, cluster, opened: openedWith('3.5.16') } as const;
   const open = async (acceptLoss: readonly string[]) => {
     const managed = await managedOf(work, { image: 'ami-2', acceptLoss });

@@ -22,7 +22,7 @@ export function withAdoptedLease<Value>(
   { cluster, command, lease = 'lease.json' }: AdoptedWork,
   work: (account: Account, still: () => Promise<void>) => Promise<Value>,
 ): Promise<Value> {
-  const { clients, stateBucket, holder, say, interrupts, typed: hints } = account;
+  const { clients, stateBucket, holder, say, interrupts, hints } = account;
   const records = { s3: clients.s3, place: adoptedPlace(stateBucket, cluster.name) };
   const scope = { records, hints, request: { command, release: '' } };
   return withOperation(scope, { holder, say, interrupts, lease }, ({ still }) =>

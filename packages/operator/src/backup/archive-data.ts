@@ -108,7 +108,7 @@ export class ArchiveData {
     const script = `[ -x '${this.#support.copyProgram ?? ''}' ] || printf missing`;
     for (const member of members)
       if ((await this.#run(member, 'to list its programs', script)) === 'missing')
-        throw createOldImageRefusal(`The image of ${member.name}`, leased.session.typed);
+        throw createOldImageRefusal(`The image of ${member.name}`, leased.session.hints);
   }
 
   async #flush(): Promise<void> {

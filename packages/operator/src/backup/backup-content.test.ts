@@ -8,7 +8,7 @@ import { expect, test } from 'vitest';
 import { manageBackups } from './backup.js';
 import { parseBackupCommand } from './backup-request.js';
 import { type ClusterSession, recordsOf } from '../provisioned/session/cluster-session.js';
-import { currentRun } from '../operations/current-run.js';
+import { observeCurrentRun } from '../operations/current-run.js';
 import { BackupAccount } from '../testing/backup-account.js';
 import { recordHaltedRun, recordRun } from '../testing/stopped-run.js';
 import { readBackup } from './backup-content.js';
@@ -27,7 +27,7 @@ async function backUp(session: ClusterSession): Promise<BackupManifest> {
 test('a halted run allows a backup but no restore, and a later restore undoes its guard', async () => {
   const { session } = new BackupAccount();
   await recordHaltedRun(session);
-  const original = guardFound((await currentRun(recordsOf(session))).progress);
+  const original = guardFound((await observeCurrentRun(recordsOf(session))).progress);
   expect((await backUp(session)).originalSettings).toEqual(original);
   await expect(restore(session, newest)).rejects.toMatchObject({ reasons: ['under-way'] });
 

@@ -29,7 +29,7 @@ export function withBackupLease<Value>(session: CommandSession, work: () => Prom
  * Waits until the cluster's lease is free, and runs `work`, which takes it. Repeats both if another command was faster.
  * @throws {CommandFailed} (3) if the lease is still taken after six hours.
  */
-export async function whenLeaseIsFree<Value>(
+export async function runWhenLeaseIsFree<Value>(
   session: ClusterSession,
   work: () => Promise<Value>,
 ): Promise<Value> {
@@ -42,7 +42,7 @@ export async function whenLeaseIsFree<Value>(
     }
   }
   const because = `The backup was not stored, because other commands held the lease of this cluster for ${String(waitHours)} hours.`;
-  throw CommandFailed.of('busy', 3, because, session.typed.again);
+  throw CommandFailed.of('busy', 3, because, session.hints.again);
 }
 
 /** Returns false if `endsAt` (ms, by the session's clock) has passed first. */

@@ -110,7 +110,7 @@ test.each([
   const account = new BackupAccount();
   account.snapshots.set('snap-1', { SnapshotId: 'snap-1', Tags: clusterTags({ backup: 'b', ...tags }) });
   const found = async (cluster: string | null) =>
-    (await listClusterResources(account.session, { environment: 'prod', cluster })).things.filter(
+    (await listClusterResources(account.session, { environment: 'prod', cluster })).resources.filter(
       ({ kind }) => kind === 'snapshot',
     );
   expect(await found('consul')).toEqual([]);

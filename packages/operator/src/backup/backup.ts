@@ -84,7 +84,7 @@ export async function backUpBeforeChange(session: ClusterSession, stack: Cluster
   session.say(storedLine(manifest));
   if (isDeepStrictEqual(await readApplied(), applied)) return;
   const because = 'Another command has changed the cluster during the backup, so this one has not continued.';
-  throw CommandFailed.of('stale-plan', 4, because, session.typed.other('plan'));
+  throw CommandFailed.of('stale-plan', 4, because, session.hints.other('plan'));
 }
 
 /** Any error but a refusal keeps its type, from which the command line derives its explanation. */

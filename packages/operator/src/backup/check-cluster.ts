@@ -1,4 +1,4 @@
-import { clusterInstances, tagKeys, tagOf } from '@moult/aws/internal';
+import { listClusterInstances, tagKeys, tagOf } from '@moult/aws/internal';
 import { CommandFailed } from '@moult/service';
 import { readRestoreBlocker } from '../operations/restore-record.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
@@ -24,7 +24,7 @@ export async function checkCluster(
   session: ClusterSession,
   backup: Omit<Restorable, 'read'>,
 ): Promise<RestoredImage> {
-  const { clients, config, release, typed } = session;
+  const { clients, config, release, hints } = session;
   const stack = await readRunningStack(session);
   const { situation } = await readProvisioned(session);
   const releases = situation.kind === 'created' ? situation.releases : [];
@@ -32,12 +32,12 @@ export async function checkCluster(
   const hasBegun = await hasStoppedMembers(session);
   if (other !== undefined && !hasBegun) {
     const because = `The cluster runs ${other}. Restore it with that release, finish its upgrade first, or terminate its instances and restore again.`;
-    throw CommandFailed.of('other-release', 4, because, typed.other('status'));
+    throw CommandFailed.of('other-release', 4, because, hints.other('status'));
   }
   const imageId = stack.release === release.name ? stack.imageId : (config.imageId ?? null);
-  const { serviceVersion, image } = await chooseImage(clients.ec2Reads, release, imageId, typed);
+  const { serviceVersion, image } = await chooseImage(clients.ec2Reads, release, imageId, hints);
   refuseIncompatible(session, backup, await readRestoreTarget(session, stack, serviceVersion));
-  const instances = hasBegun ? await clusterInstances(clients.ec2Reads, clusterId(session)) : [];
+  const instances = hasBegun ? await listClusterInstances(clients.ec2Reads, clusterId(session)) : [];
   const isMixed = instances.some(
     ({ tags }) => (tagOf(tags, tagKeys.release) ?? release.name) !== release.name,
   );

@@ -1,13 +1,13 @@
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { guardLeft, type MemberAnswer } from '@moult/rolling-upgrade';
-import { guardFound, type LookPorts } from '@moult/rolling-upgrade/internal';
+import { guardFound, type ObservationPorts } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { nodesOf } from '../provisioned/engine/release-of.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
 import { clusterLabel, type ClusterSession, recordsOf } from '../provisioned/session/cluster-session.js';
 import { renameRoles } from '../render/role-names.js';
-import { currentRun } from '../operations/current-run.js';
-import { noMembersSeen } from '../rollout/members.js';
+import { observeCurrentRun } from '../operations/current-run.js';
+import { emptyObservation } from '../rollout/members.js';
 import { observeUntilHealthy } from '../rollout/observe-until-healthy.js';
 
 export { openSsh } from '../provisioned/rollout/open-ssh.js';
@@ -29,20 +29,20 @@ export async function readRunningStack(session: ClusterSession): Promise<Cluster
   const { situation, stack } = await readProvisioned(session);
   if (stack !== null && situation.kind !== 'no-machines') return stack;
   const because = `No cluster runs in ${clusterLabel(session.config)}.`;
-  throw CommandFailed.of('no-cluster', 4, because, session.typed.other('status'));
+  throw CommandFailed.of('no-cluster', 4, because, session.hints.other('status'));
 }
 
 /** The original values of the service settings that a run has changed and not yet restored. Null if there are none. */
 export async function readOriginalSettings(
   session: ClusterSession,
 ): Promise<Readonly<Record<string, string>> | null> {
-  const { progress } = await currentRun(recordsOf(session));
+  const { progress } = await observeCurrentRun(recordsOf(session));
   return progress.phase.kind === 'finished' ? guardLeft(progress) : guardFound(progress);
 }
 
 /** The members that respond. The observation is repeated a few times while any member is unhealthy. */
 export async function observeMembers(
-  ports: LookPorts,
+  ports: ObservationPorts,
   stack: ClusterDescription,
 ): Promise<readonly RespondingMember[]> {
   const { service } = await observeUntilHealthy(ports, { cluster: stack.cluster, nodes: nodesOf(stack) });
@@ -58,32 +58,32 @@ export async function observeMembers(
  */
 export async function chooseBackupSource(
   session: ClusterSession,
-  ports: LookPorts,
+  ports: ObservationPorts,
   stack: ClusterDescription,
 ): Promise<RespondingMember> {
   const { service } = session.release;
-  if (service.backup?.listReplicaSets === undefined) return leaderOf(session, ports, stack);
+  if (service.backup?.listReplicaSets === undefined) return findBackupLeader(session, ports, stack);
   const members = (await observeMembers(ports, stack)).filter(
     ({ healthy, problems }) => healthy || problems?.every(({ kind }) => kind === 'damaged-data') === true,
   );
   const newest = members.find(({ version: to }) =>
     members.every(
       ({ version }) =>
-        version === to || service.rules(noMembersSeen, to).versionPath(version, to, []).kind === 'allowed',
+        version === to || service.rules(emptyObservation, to).versionPath(version, to, []).kind === 'allowed',
     ),
   );
   if (newest !== undefined && members.length === stack.nodes.length) return newest;
   const because = `A backup of ${service.name} needs every member healthy, at versions that can run together.`;
-  throw CommandFailed.of('member-unhealthy', 4, because, session.typed.other('status'));
+  throw CommandFailed.of('member-unhealthy', 4, because, session.hints.other('status'));
 }
 
 /**
  * Safety rule: a backup is taken from the leader, because any other member may lack acknowledged writes.
  * @throws {CommandFailed} (4) if there is none.
  */
-export async function leaderOf(
-  { release, typed }: ClusterSession,
-  ports: LookPorts,
+export async function findBackupLeader(
+  { release, hints }: ClusterSession,
+  ports: ObservationPorts,
   stack: ClusterDescription,
 ): Promise<RespondingMember> {
   const leader = (await observeMembers(ports, stack)).find((one) => one.leader === one.node);
@@ -94,6 +94,6 @@ export async function leaderOf(
     'member-unhealthy',
     4,
     renameRoles(because, release.service.roleNames),
-    typed.other('status'),
+    hints.other('status'),
   );
 }

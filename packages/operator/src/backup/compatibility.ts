@@ -24,7 +24,7 @@ export interface RestoreTarget {
  * @throws {CommandFailed} (4)
  */
 export function refuseIncompatible(
-  session: Pick<ClusterSession, 'config' | 'release' | 'typed'>,
+  session: Pick<ClusterSession, 'config' | 'release' | 'hints'>,
   backup: Omit<Restorable, 'read'>,
   target: RestoreTarget,
 ): void {
@@ -38,22 +38,22 @@ export function refuseIncompatible(
       'not-supported',
       4,
       '--to needs a cluster whose applied definition has pointInTimeRecovery.',
-      session.typed.other('backup', 'list'),
+      session.hints.other('backup', 'list'),
     );
 }
 
 function refuseIncompatibleBackup(
-  { config, release, typed }: Pick<ClusterSession, 'config' | 'release' | 'typed'>,
+  { config, release, hints }: Pick<ClusterSession, 'config' | 'release' | 'hints'>,
   backup: Omit<Restorable, 'read'>,
   target: RestoreTarget,
 ): void {
   const because = findIncompatibility(release, backup, target);
   if (because === null) return;
   const { environment } = backup.manifest;
-  const source = environment === config.environment ? typed : typed.within(environment);
+  const source = environment === config.environment ? hints : hints.within(environment);
   const next =
     because === lacksAuthentication && target.isNew !== true
-      ? typed.other('access', 'enable')
+      ? hints.other('access', 'enable')
       : source.other('backup', 'list');
   throw CommandFailed.of('backup-incompatible', 4, because, next);
 }

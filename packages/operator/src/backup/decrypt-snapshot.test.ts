@@ -9,7 +9,7 @@ import { listRecords } from '../operations/records.js';
 import { openRun } from '../provisioned/rollout/open-run.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
-import { noMembersSeen } from '../rollout/members.js';
+import { emptyObservation } from '../rollout/members.js';
 import { BackupAccount } from '../testing/backup-account.js';
 import { saveLocalSnapshots, withFullHash } from '../testing/local-snapshots.js';
 import { recordedSession } from '../testing/recorded-session.js';
@@ -26,7 +26,7 @@ async function saveInRun(session: ClusterSession): Promise<string> {
   using driver = vi.spyOn(service, 'driver');
   await using _ = await openRun(session, {
     description,
-    rules: service.rules(noMembersSeen, '1.8.7'),
+    rules: service.rules(emptyObservation, '1.8.7'),
     run: 'a',
   });
   const { snapshots = '', snapshotKey } = driver.mock.lastCall?.[0] ?? {};

@@ -2,7 +2,7 @@ import {
   type BackupManifest,
   findInstanceType,
   initializationMiBps,
-  volumeSnapshots,
+  listVolumeSnapshots,
 } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { type BackupSupport, requireCapability } from '@moult/service';
@@ -90,7 +90,7 @@ export async function sayArchiveDowntime(session: ClusterSession): Promise<void>
 /** For an EBS snapshot this is an upper limit, because it includes the blocks of deleted files. */
 async function readBytes(session: ClusterSession, { data, environment }: BackupManifest): Promise<number> {
   if (data.kind === 'snapshot') return data.bytes;
-  const all = await volumeSnapshots(session.clients.ec2Reads, { ...clusterId(session), environment });
+  const all = await listVolumeSnapshots(session.clients.ec2Reads, { ...clusterId(session), environment });
   return all.find(({ id }) => id === data.snapshot)?.fullBytes ?? data.sizeGiB * 2 ** 30;
 }
 

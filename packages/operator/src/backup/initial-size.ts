@@ -19,7 +19,7 @@ export async function refuseOtherPlacement(session: ClusterSession, backup: Back
   const own = await session.release.service.backup?.initialSize?.read(secretsOf(session).nodes);
   if (own === undefined || own === wanted) return;
   const because = `The backup's cluster was created with ${String(wanted)} nodes, and this one with ${String(own)}, so their nodes hold different parts of the data. Restore it to an environment without a cluster or kept data.`;
-  throw CommandFailed.of('backup-incompatible', 4, because, session.typed.other('backup', 'list'));
+  throw CommandFailed.of('backup-incompatible', 4, because, session.hints.other('backup', 'list'));
 }
 
 /** Makes a cluster that has yet to be created place its data as the backup's did. */

@@ -2,7 +2,7 @@ import type { ScriptTarget } from '@moult/aws/internal';
 import { openForObservation, SshPools } from '../provisioned/engine/open-cluster.js';
 import { buildConnectionTarget } from '../provisioned/rollout/open-run.js';
 import { type ClusterSession, readCurrentStackState } from '../provisioned/session/cluster-session.js';
-import { callMs, runningMembers } from './members.js';
+import { callMs, listRunningMembers } from './members.js';
 
 /**
  * Runs `work` with an SSH target for each running instance of a cluster, or with none if there is no cluster. It takes no lease, so the
@@ -20,7 +20,7 @@ export async function withMemberScripts<Value>(
   await using opened = openForObservation(target);
   const ended = new AbortController();
   const signal = AbortSignal.any([ended.signal, session.interrupts.first]);
-  const targets = (await runningMembers(opened.eyes, stack)).map(({ name, instance }) => ({
+  const targets = (await listRunningMembers(opened.observationPorts, stack)).map(({ name, instance }) => ({
     node: name,
     open: () => sshPools.to(target).open(instance, callMs),
     deadlineMs,

@@ -1,6 +1,6 @@
 import { type ScriptTarget, SourceVolumes, tagKeys } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
-import { errorMessage, type LookPorts } from '@moult/rolling-upgrade/internal';
+import { errorMessage, type ObservationPorts } from '@moult/rolling-upgrade/internal';
 import type { ClusterTarget, SshPools } from '../provisioned/engine/open-cluster.js';
 import type { LeasedSession } from '../provisioned/stack/with-cluster-lease.js';
 
@@ -25,8 +25,8 @@ export function stepMs(sizeGiB: number): number {
 }
 
 /** The nodes that have a running instance. */
-export async function runningMembers(
-  { eyes }: LookPorts,
+export async function listRunningMembers(
+  { eyes }: ObservationPorts,
   { cluster, nodes }: ClusterDescription,
 ): Promise<readonly Member[]> {
   const { volumes, instances } = await eyes.cloud(

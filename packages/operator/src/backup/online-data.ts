@@ -75,7 +75,7 @@ export async function needsReset(
   const entry = await readUnfinishedRestore(recordsOf(session));
   if (hasStopped(entry)) return entry.reset === true;
   await using opened = await openObservedCluster(session, stack);
-  const members = await observeMembers(opened.eyes, stack);
+  const members = await observeMembers(opened.observationPorts, stack);
   return members.filter(({ healthy }) => healthy).length < stack.nodes.length;
 }
 
@@ -105,7 +105,7 @@ export class OnlineData {
     const kept = await this.#loader.readKept({ ...buildPreview(session, this.#job), reach: cluster.reach });
     if (kept.warning !== null && this.#job.hasWarned !== true) {
       const because = 'The cluster has changed since the confirmation. Run the restore again to accept this:';
-      throw CommandFailed.of('member-unhealthy', 4, [because, kept.warning], session.typed.again);
+      throw CommandFailed.of('member-unhealthy', 4, [because, kept.warning], session.hints.again);
     }
     this.#kept = kept;
     session.say('not all members are healthy, so all start empty before they load the backup');

@@ -64,8 +64,8 @@ export async function assessBackups(
 }
 
 /** The warning about a newest backup that cannot be restored. Pure. */
-export function describeUnrestorable({ typed }: ClusterSession, { id, because }: UnrestorableBackup): string {
-  return `warning: the newest backup, ${id}, cannot be restored to this cluster. ${because} To take a new one: ${typed.other('backup')}`;
+export function describeUnrestorable({ hints }: ClusterSession, { id, because }: UnrestorableBackup): string {
+  return `warning: the newest backup, ${id}, cannot be restored to this cluster. ${because} To take a new one: ${hints.other('backup')}`;
 }
 
 /** Warns if the newest backup cannot be restored, also in the command's result. Never rejects. */
@@ -85,7 +85,7 @@ export async function warnOfOutdatedBackup(
   const { unrestorable } = await tryToAssess(session, planned);
   if (unrestorable === undefined) return;
   session.say(
-    `warning: with this definition, the newest backup, ${unrestorable.id}, cannot be restored. ${unrestorable.because} Once it is applied, take a new one: ${session.typed.other('backup')}`,
+    `warning: with this definition, the newest backup, ${unrestorable.id}, cannot be restored. ${unrestorable.because} Once it is applied, take a new one: ${session.hints.other('backup')}`,
   );
 }
 
@@ -94,14 +94,14 @@ export async function sayUnrestorable(
   session: ClusterSession,
   all: readonly Omit<Restorable, 'read'>[],
 ): Promise<void> {
-  const { release, say, typed } = session;
+  const { release, say, hints } = session;
   const target = await readTarget(session).catch((error: unknown) => sayUnchecked(session, error));
   if (target === null) return;
   const fitting = all.filter((one) => findIncompatibility(release, one, target) === null);
   const others = all.filter((one) => !fitting.includes(one)).map(({ manifest }) => manifest.id);
   if (others.length === 0) return;
   say(`warning: these cannot be restored to this cluster: ${others.join(', ')}`);
-  const elsewhere = typed.within('OTHER').other('restore', `ID --from ${session.config.environment}`);
+  const elsewhere = hints.within('OTHER').other('restore', `ID --from ${session.config.environment}`);
   say(`To use one, define another environment as this one was at the time: ${elsewhere}`);
 }
 

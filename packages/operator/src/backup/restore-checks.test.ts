@@ -93,7 +93,7 @@ test('a full database allows a recovery for one lost member, and no other alarm 
   const { service } = account.session.release;
   const base = service.observer?.({} as never);
   let alarms = ['NOSPACE', 'CORRUPT'];
-  const look = async (nodes: readonly string[]) => {
+  const observe = async (nodes: readonly string[]) => {
     const seen = await base?.look(nodes);
     return {
       ...seen,
@@ -101,7 +101,7 @@ test('a full database allows a recovery for one lost member, and no other alarm 
       unsafe: alarms.map((value) => ({ node: 'consul-1', setting: 'alarm', value, because: '' })),
     };
   };
-  Object.assign(service, { observer: () => ({ look }) });
+  Object.assign(service, { observer: () => ({ look: observe }) });
   await expect(restore(account.session, recovery)).rejects.toMatchObject({ reasons: ['recovery-refused'] });
   alarms = ['NOSPACE'];
   await restore(account.session, recovery);

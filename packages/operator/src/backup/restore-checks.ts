@@ -1,4 +1,4 @@
-import { credentialsExpiry, type RestoreEntry } from '@moult/aws/internal';
+import { readCredentialsExpiry, type RestoreEntry } from '@moult/aws/internal';
 import { defaultSettings, spanText } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { adviseExpiry } from '../provisioned/rollout/expired-certificates.js';
@@ -20,7 +20,7 @@ export async function checkCredentials(
   resumed: RestoreEntry | null,
 ): Promise<void> {
   const at = now().getTime();
-  const end = await credentialsExpiry(clients.ec2Reads, { now: at, neededMs: Infinity });
+  const end = await readCredentialsExpiry(clients.ec2Reads, { now: at, neededMs: Infinity });
   if (end === 'never') return;
   const left = spanText(Math.max(0, Math.floor((end - at) / 60_000)) * 60_000);
   const expiry = `AWS credentials expire in ${left}, and cannot be renewed.`;

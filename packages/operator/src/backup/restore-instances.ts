@@ -1,10 +1,10 @@
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
-import { type CloudSeen, errorMessage, type InstanceSeen } from '@moult/rolling-upgrade/internal';
+import { type ObservedCloud, errorMessage, type ObservedInstance } from '@moult/rolling-upgrade/internal';
 import { buildConnectionTarget } from '../provisioned/rollout/open-run.js';
 import { readCurrentStackState } from '../provisioned/session/cluster-session.js';
 import { holdServiceAddresses } from '../provisioned/stack/hold-addresses.js';
 import type { LeasedSession } from '../provisioned/stack/with-cluster-lease.js';
-import { type Member, runningMembers } from './members.js';
+import { type Member, listRunningMembers } from './members.js';
 import { RestoreNodes } from './restore-nodes.js';
 
 type Node = ClusterDescription['nodes'][number];
@@ -23,7 +23,7 @@ export interface InstanceRules {
  */
 export async function provideInstances(nodes: RestoreNodes, rules: InstanceRules): Promise<void> {
   const cloud = await nodes.observeCloud();
-  const isUsable = ({ id, state, image }: InstanceSeen): boolean =>
+  const isUsable = ({ id, state, image }: ObservedInstance): boolean =>
     (state === 'running' || state === 'pending') &&
     !rules.unreachable.includes(id) &&
     (rules.images?.includes(image) ?? true);
@@ -45,7 +45,7 @@ export async function remountVolumes(leased: LeasedSession, restore: string): Pr
   if (stack === null) return;
   const target = await buildConnectionTarget(session, stack);
   await using nodes = new RestoreNodes(leased, target, { restore, serviceVersion: '', sizeGiB: 0 });
-  for (const member of await runningMembers(nodes.cluster.ports, stack))
+  for (const member of await listRunningMembers(nodes.cluster.ports, stack))
     try {
       await nodes.scripts(member).open();
       await nodes.mount(member);
@@ -54,7 +54,7 @@ export async function remountVolumes(leased: LeasedSession, restore: string): Pr
     }
 }
 
-function findHolder({ volumes }: CloudSeen, { volumeId }: Node): string | undefined {
+function findHolder({ volumes }: ObservedCloud, { volumeId }: Node): string | undefined {
   const attachment = volumes.find(({ id }) => id === volumeId)?.attachment;
   return attachment?.kind === 'attached' || attachment?.kind === 'attaching'
     ? attachment.instance
@@ -62,7 +62,7 @@ function findHolder({ volumes }: CloudSeen, { volumeId }: Node): string | undefi
 }
 
 /** Terminates an instance, which shuts it down cleanly and keeps its data volume. */
-async function retireInstance(nodes: RestoreNodes, { id: instance, node }: InstanceSeen): Promise<void> {
+async function retireInstance(nodes: RestoreNodes, { id: instance, node }: ObservedInstance): Promise<void> {
   const what = `${instance} of ${node} to terminate`;
   await nodes.perform(what, (call) =>
     nodes.cluster.ports.machines.terminate({ kind: 'terminate', instance }, call),
@@ -79,13 +79,13 @@ async function retireInstance(nodes: RestoreNodes, { id: instance, node }: Insta
 async function launchMember(nodes: RestoreNodes, node: Node): Promise<void> {
   const { machines, belongings } = nodes.cluster.ports;
   const { description, clients } = nodes.target;
-  const { say, typed } = nodes.leased.session;
+  const { say, hints } = nodes.leased.session;
   const {
     imageId: image,
     launchTemplate: { id: template, version: templateVersion },
   } = description;
   const { name, zone, volumeId: volume, serviceAddress: address } = node;
-  await holdServiceAddresses(clients.ec2Reads, description, typed);
+  await holdServiceAddresses(clients.ec2Reads, description, hints);
   const launched = await nodes.perform(`an instance for ${name}`, (call) =>
     machines.launch({ kind: 'launch', node: name, zone, image, template, templateVersion }, call),
   );

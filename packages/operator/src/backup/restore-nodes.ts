@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { runAsRoot, type ScriptTarget } from '@moult/aws/internal';
-import type { Call, CloudSeen, Outcome, Result } from '@moult/rolling-upgrade/internal';
+import type { Call, ObservedCloud, Outcome, Result } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, DeadlinePassed, poll, type PollResult } from '@moult/service';
 import {
   type ClusterTarget,
@@ -9,7 +9,7 @@ import {
   SshPools,
 } from '../provisioned/engine/open-cluster.js';
 import type { LeasedSession } from '../provisioned/stack/with-cluster-lease.js';
-import { noMembersSeen } from '../rollout/members.js';
+import { emptyObservation } from '../rollout/members.js';
 import { callMs, type Member, type PooledTarget, scriptTarget, stepMs } from './members.js';
 
 /** The restore that nodes are opened for. */
@@ -42,7 +42,7 @@ export class RestoreNodes implements AsyncDisposable {
     this.serviceVersion = serviceVersion;
     this.#restore = restore;
     this.#stepMs = stepMs(sizeGiB);
-    const rules = target.service.rules(noMembersSeen, serviceVersion);
+    const rules = target.service.rules(emptyObservation, serviceVersion);
     this.cluster = openCluster({ ...this.target, rules, run: restore, snapshots: leased.session.folder });
   }
 
@@ -50,7 +50,7 @@ export class RestoreNodes implements AsyncDisposable {
     return scriptTarget(this.leased, this.target, member, this.#stepMs);
   }
 
-  observeCloud(): Promise<CloudSeen> {
+  observeCloud(): Promise<ObservedCloud> {
     const { cluster, nodes } = this.target.description;
     return this.cluster.ports.eyes.cloud(
       cluster,
@@ -159,7 +159,7 @@ export class RestoreNodes implements AsyncDisposable {
   }
 
   createHalt(because: string): CommandFailed {
-    return CommandFailed.of('restore-unfinished', 3, because, this.leased.session.typed.other('restore'));
+    return CommandFailed.of('restore-unfinished', 3, because, this.leased.session.hints.other('restore'));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

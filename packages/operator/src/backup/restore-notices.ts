@@ -14,7 +14,7 @@ export async function sayLostWrites(
   session: ClusterSession,
   { manifest, isCopy, time }: Restorable,
 ): Promise<void> {
-  const { say, typed, config, release } = session;
+  const { say, hints, config, release } = session;
   const earlier = isCopy === true ? ', and earlier ones that had not reached this copy' : '';
   if (time === undefined)
     say(`backup ${manifest.id} of ${manifest.environment}: ${manifest.service} ${manifest.serviceVersion}`);
@@ -29,10 +29,10 @@ export async function sayLostWrites(
     ({ upgradedTo }) => upgradedTo !== undefined,
   )?.manifest;
   if (newest !== undefined && Date.parse(newest.at) > Date.parse(manifest.at))
-    say(`A run took a newer copy, at ${newest.at}: ${typed.other('restore', newest.id)}`);
+    say(`A run took a newer copy, at ${newest.at}: ${hints.other('restore', newest.id)}`);
   if (canRecover(release.service))
     say(
-      `If the quorum is lost but a member still has its data, keep that instead: ${typed.other('restore', '--from-survivor')}`,
+      `If the quorum is lost but a member still has its data, keep that instead: ${hints.other('restore', '--from-survivor')}`,
     );
 }
 
@@ -89,7 +89,7 @@ export async function sayApplicationSteps(
   backup: BackupManifest,
   restore: string,
 ): Promise<void> {
-  const { say, typed, release, config } = session;
+  const { say, hints, release, config } = session;
   const { nodes, operators } = secretsOf(session);
   const grants = (await release.service.access?.list(operators)) ?? [];
   const wasCreated = await hasCreatedCluster(session, restore);
@@ -99,14 +99,14 @@ export async function sayApplicationSteps(
   if (grants.length > 0) say(`applications: ${grants.map(({ name }) => name).join(', ')}`);
   if (isRegenerated || backup.environment !== config.environment) {
     say(
-      `This cluster has another CA than the backup's. Applications need its certificate, "authority" in: ${typed.other('outputs', '--json')}`,
+      `This cluster has another CA than the backup's. Applications need its certificate, "authority" in: ${hints.other('outputs', '--json')}`,
     );
     for (const { name } of grants)
-      say(`Issue new credentials to ${name}: ${typed.other('access', `issue ${name}`)}`);
+      say(`Issue new credentials to ${name}: ${hints.other('access', `issue ${name}`)}`);
   }
   if (grants.length > 0 && release.service.access?.logins === undefined)
     say(
-      `The restore brought back access that was revoked after the backup. Revoke it again: ${typed.other('access', 'end NAME')}`,
+      `The restore brought back access that was revoked after the backup. Revoke it again: ${hints.other('access', 'end NAME')}`,
     );
 }
 

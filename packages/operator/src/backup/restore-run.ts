@@ -61,13 +61,13 @@ export async function runRestore(leased: LeasedSession, run: RestoreRun): Promis
 }
 
 /** Turns a halt into a choice for the operator. It has no next command, because resuming would meet the same cause again. */
-function addChoices({ typed }: ClusterSession, error: unknown): unknown {
-  if (!(error instanceof CommandFailed) || error.next !== typed.other('restore')) return error;
+function addChoices({ hints }: ClusterSession, error: unknown): unknown {
+  if (!(error instanceof CommandFailed) || error.next !== hints.other('restore')) return error;
   return CommandFailed.of('restore-unfinished', 3, [
     error.message,
-    `Decide how to continue. Either remove the cause, and resume: ${typed.other('restore')}`,
+    `Decide how to continue. Either remove the cause, and resume: ${hints.other('restore')}`,
     'It replaces an instance that you stop, and a data volume that you delete.',
-    `Or give up this source, and then restore another: ${typed.other('restore', '--abandon')}`,
+    `Or give up this source, and then restore another: ${hints.other('restore', '--abandon')}`,
   ]);
 }
 
@@ -178,7 +178,7 @@ export async function findVolumeLosses(
   entry: RestoreEntry | null,
 ): Promise<readonly string[]> {
   await using opened = await openObservedCluster(session, stack);
-  const { volumes } = await opened.eyes.eyes.cloud(
+  const { volumes } = await opened.observationPorts.eyes.cloud(
     stack.cluster,
     stack.nodes.map(({ volumeId }) => volumeId),
   );
@@ -187,7 +187,7 @@ export async function findVolumeLosses(
   );
   if (losses.length === 0 || !hasStarted(entry)) return losses;
   const because = `${losses.join(', ')} lost the data volume after the members had started. End the restore, and then repair the cluster or restore it again.`;
-  throw CommandFailed.of('restore-unfinished', 4, because, session.typed.other('restore', '--abandon'));
+  throw CommandFailed.of('restore-unfinished', 4, because, session.hints.other('restore', '--abandon'));
 }
 
 /** Whether a restore's members may have accepted writes on the restored data. Pure. */

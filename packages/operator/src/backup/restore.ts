@@ -189,8 +189,8 @@ async function checkTarget(
     return null;
   }
   const creator = (isNew ? await request.creator?.() : undefined) ?? buildReleaseCreator(session, backup);
-  const { clients, release, config, typed } = creator.session;
-  const image = await chooseImage(clients.ec2Reads, release, config.imageId ?? null, typed);
+  const { clients, release, config, hints } = creator.session;
+  const image = await chooseImage(clients.ec2Reads, release, config.imageId ?? null, hints);
   // The authentication setting is not compared when a restore resumes, because an interrupted creation may have written only some of its
   // secrets.
   const login = request.unfinished === null ? { requiresLogin: await willRequireLogin(creator.session) } : {};

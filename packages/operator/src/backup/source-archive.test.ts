@@ -84,7 +84,7 @@ test('a copy is not created from a pinned image that cannot read its source', as
   const { session, steps } = account;
   account.running = 0;
   const pinned = { imageId: 'ami-1', guestScripts: {} };
-  const cluster = { environment: 'prod', service: session.release.service, hints: session.typed, pinned };
+  const cluster = { environment: 'prod', service: session.release.service, hints: session.hints, pinned };
   await expect(restoreDefined(cluster as never, session, request)).rejects.toMatchObject({
     reasons: ['image-incompatible'],
   });

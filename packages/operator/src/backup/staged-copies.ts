@@ -4,7 +4,7 @@ import { openForObservation, SshPools } from '../provisioned/engine/open-cluster
 import { buildConnectionTarget } from '../provisioned/rollout/open-run.js';
 import { clusterId, readCurrentStackState } from '../provisioned/session/cluster-session.js';
 import type { LeasedSession } from '../provisioned/stack/with-cluster-lease.js';
-import { type Member, type PooledTarget, runningMembers, scriptTarget, stepMs } from './members.js';
+import { type Member, type PooledTarget, listRunningMembers, scriptTarget, stepMs } from './members.js';
 
 /** Removes the temporary volumes of an abandoned restore, and its copies on the data volumes. `entry` is the stage that it had reached. */
 export async function removeRestoreLeftovers(leased: LeasedSession, entry: RestoreEntry): Promise<void> {
@@ -17,7 +17,7 @@ export async function removeRestoreLeftovers(leased: LeasedSession, entry: Resto
   await using sshPools = new SshPools(session.sshPools);
   const target = { ...(await buildConnectionTarget(session, stack)), sshPools };
   await using opened = openForObservation(target);
-  await discardCopies(leased, target, await runningMembers(opened.eyes, stack));
+  await discardCopies(leased, target, await listRunningMembers(opened.observationPorts, stack));
 }
 
 /** Removes the backup's copies from the data volumes, also after a first interrupt. It warns about each node where that fails. */

@@ -3,7 +3,7 @@ import {
   type BackupManifest,
   BackupStore,
   removeResource,
-  volumeSnapshots,
+  listVolumeSnapshots,
 } from '@moult/aws/internal';
 import { CommandFailed, requireCapability } from '@moult/service';
 import { clusterPrefix } from '../provisioned/engine/open-cluster.js';
@@ -47,7 +47,7 @@ export async function findBackup(
   const found = complete.findLast((one) => id === undefined || one.id === id);
   if (found !== undefined) return found;
   const because = `${environment}/${clusterId(session).cluster} has no backup${id === undefined ? '' : ` ${id}`}.`;
-  const next = session.typed.within(environment).other('backup', 'list');
+  const next = session.hints.within(environment).other('backup', 'list');
   throw CommandFailed.of('backup-not-found', 4, because, next);
 }
 
@@ -57,7 +57,7 @@ export async function deleteBackups(session: ClusterSession, ids: readonly strin
   for (const id of ids) await store.delete(id);
   if (requireCapability(session.release.service, 'backup').method !== 'volume') return;
   const kept = new Set((await store.list()).complete.map(({ id }) => id));
-  for (const { id, backup } of await volumeSnapshots(session.clients.ec2Reads, clusterId(session)))
+  for (const { id, backup } of await listVolumeSnapshots(session.clients.ec2Reads, clusterId(session)))
     if (backup !== undefined && !kept.has(backup))
       await removeResource(session.clients.ec2, { kind: 'snapshot', id });
 }

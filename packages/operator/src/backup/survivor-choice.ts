@@ -1,12 +1,12 @@
 import {
-  acceptedPlans,
+  readAcceptedPlans,
   type BackupManifest,
   runAsRoot,
   S3RestoreJournal,
   type SurvivorSource,
 } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
-import { errorMessage, type GuestSeen } from '@moult/rolling-upgrade/internal';
+import { errorMessage, type ObservedGuest } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type LogPosition, requireCapability } from '@moult/service';
 import { buildConnectionTarget } from '../provisioned/rollout/open-run.js';
 import { type ClusterSession, recordsLocation } from '../provisioned/session/cluster-session.js';
@@ -15,7 +15,7 @@ import type { Member } from './members.js';
 import { RestoreNodes } from './restore-nodes.js';
 import { stopAndSnapshot } from './restore-stages.js';
 import { backupsOf } from './stored-backups.js';
-import { completedSnapshot } from './volume-backup.js';
+import { waitForSnapshot } from './volume-backup.js';
 
 /** The deadline (ms) for a member to replay its log. That depends on the last checkpoint, not on the size of the data. */
 const replayMs = 900_000;
@@ -55,8 +55,8 @@ export async function snapshotBestSurvivor(
 }
 
 /** Waits until a snapshot is complete, and halts the recovery if it fails. */
-export function completeOrHalt(nodes: RestoreNodes, snapshot: string): ReturnType<typeof completedSnapshot> {
-  return completedSnapshot(nodes.leased, snapshot).catch((error: unknown) =>
+export function completeOrHalt(nodes: RestoreNodes, snapshot: string): ReturnType<typeof waitForSnapshot> {
+  return waitForSnapshot(nodes.leased, snapshot).catch((error: unknown) =>
     Promise.reject(nodes.createHalt(errorMessage(error))),
   );
 }
@@ -67,7 +67,7 @@ export function completeOrHalt(nodes: RestoreNodes, snapshot: string): ReturnTyp
  */
 async function readSurvivor(nodes: RestoreNodes, member: Member): Promise<readonly Reading[]> {
   const { say } = nodes.leased.session;
-  const observe = async (): Promise<Extract<GuestSeen['answer'], { kind: 'answered' }> | undefined> =>
+  const observe = async (): Promise<Extract<ObservedGuest['answer'], { kind: 'answered' }> | undefined> =>
     (await nodes.cluster.ports.eyes.guests([member.instance]))
       .map(({ answer }) => answer)
       .find((answer) => answer.kind === 'answered');
@@ -125,7 +125,7 @@ export async function readBackupPosition(
 async function listComparableBackups(session: ClusterSession): Promise<readonly BackupManifest[]> {
   const [{ s3 }, records] = [session.clients, recordsLocation(session)];
   const { entries } = await new S3RestoreJournal(s3, records).read();
-  const plans = await acceptedPlans(s3, records);
+  const plans = await readAcceptedPlans(s3, records);
   const since = Math.max(
     ...plans.filter(({ plan }, index) => index === 0 || plan.conversion !== undefined).map(({ at }) => at),
     ...entries.filter(({ stage }) => stage === 'start').map(({ at }) => Date.parse(at)),
@@ -139,7 +139,7 @@ function comparePositions(one: LogPosition, other: LogPosition): number {
 
 /** Safety rule: the most advanced survivor is chosen only if every survivor was read, and no backup is ahead of it. Pure. */
 function chooseSurvivor(
-  { typed, release }: Pick<ClusterSession, 'release' | 'typed'>,
+  { hints, release }: Pick<ClusterSession, 'release' | 'hints'>,
   readings: readonly Reading[],
   backups: readonly BackupManifest[],
 ): Member {
@@ -156,7 +156,7 @@ function chooseSurvivor(
   // An online loader needs healthy members, so its cluster is created again.
   const recreate =
     requireCapability(release.service, 'backup').loader.kind === 'online'
-      ? `, then ${typed.other('destroy')}`
+      ? `, then ${hints.other('destroy')}`
       : '';
   throw CommandFailed.of('restore-unfinished', 3, [
     ...unread,
@@ -164,10 +164,10 @@ function chooseSurvivor(
       ? []
       : [`Backup ${ahead.id} loses fewer writes than any survivor that was read.`]),
     'Decide which source to use. No data has been replaced.',
-    ...(unread.length === 0 ? [] : [`  To read the survivors again: ${typed.other('restore')}`]),
-    `  To use a backup: ${typed.other('restore', '--abandon')}${recreate}, then ${typed.other('restore', ahead?.id)}`,
+    ...(unread.length === 0 ? [] : [`  To read the survivors again: ${hints.other('restore')}`]),
+    `  To use a backup: ${hints.other('restore', '--abandon')}${recreate}, then ${hints.other('restore', ahead?.id)}`,
     ...(best === undefined
       ? []
-      : [`  To use ${best.member.name}: ${typed.other('restore', `--from-survivor ${best.member.name}`)}`]),
+      : [`  To use ${best.member.name}: ${hints.other('restore', `--from-survivor ${best.member.name}`)}`]),
   ]);
 }

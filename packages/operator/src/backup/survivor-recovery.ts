@@ -24,7 +24,7 @@ import {
 } from '../provisioned/session/cluster-session.js';
 import { defaults } from '../provisioned/session/resolve-settings.js';
 import { type LeasedSession, withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
-import { currentRun } from '../operations/current-run.js';
+import { observeCurrentRun } from '../operations/current-run.js';
 import { readRestoreBlocker, readUnfinishedRestore } from '../operations/restore-record.js';
 import { reportDeclined } from '../program/outcome.js';
 import { openSsh, readRunningStack } from './cluster-state.js';
@@ -97,7 +97,7 @@ async function requireStack(session: ClusterSession): Promise<ClusterDescription
   if (stack === null && (await readUnfinishedRestore(recordsOf(session))) !== null) {
     const because =
       'The cluster was destroyed during its recovery. Abandon that, and then restore a backup or a copy.';
-    throw CommandFailed.of('no-cluster', 4, because, session.typed.other('restore', '--abandon'));
+    throw CommandFailed.of('no-cluster', 4, because, session.hints.other('restore', '--abandon'));
   }
   return stack ?? readRunningStack(session);
 }
@@ -116,7 +116,7 @@ function findUnreachable({ cloud, guests }: Observation): Observation['cloud']['
 
 /** Safety rule: a recovery is refused while a quorum can repair the cluster, and does not choose a source while a repair would lose nothing. Pure. */
 function beginRecovery(
-  { typed, release }: ClusterSession,
+  { hints, release }: ClusterSession,
   stack: ClusterDescription,
   seen: Observation,
   node: string | undefined,
@@ -124,7 +124,7 @@ function beginRecovery(
   const diagnosis = diagnoseStack(release.service, stack, seen);
   const { out, lost, next, damaged = [], troubled = [] } = diagnosis;
   const refuse = (...because: readonly string[]): CommandFailed =>
-    CommandFailed.of('recovery-refused', 4, because, typed.other('status'));
+    CommandFailed.of('recovery-refused', 4, because, hints.other('status'));
   // A misread log must not block a recovery, so a damaged member counts if the operator names it.
   const survivors = stack.nodes
     .map(({ name }) => name)
@@ -134,7 +134,7 @@ function beginRecovery(
   if (survivors.length === 0)
     throw refuse(
       'No member has intact data any more.',
-      ...adviseDamagedSource({ release, typed }, diagnosis),
+      ...adviseDamagedSource({ release, hints }, diagnosis),
     );
   if (node !== undefined) return { survivors, named: node };
   // Timeouts alone do not show that the quorum is lost: a member must say so.
@@ -180,7 +180,7 @@ function resumeRecovery(
 /** A text that changes with every restore and every run. */
 async function identifyHistory(session: ClusterSession): Promise<string> {
   const { entries } = await new S3RestoreJournal(session.clients.s3, recordsLocation(session)).read();
-  return JSON.stringify([entries.length, (await currentRun(recordsOf(session))).pointer.record]);
+  return JSON.stringify([entries.length, (await observeCurrentRun(recordsOf(session))).pointer.record]);
 }
 
 /** The recovery to resume, or null. One that was abandoned while it loaded continues with its source. */
@@ -202,7 +202,7 @@ async function runRecovery(
       'under-way',
       4,
       'Another command has changed the cluster since the confirmation.',
-      session.typed.other('status'),
+      session.hints.other('status'),
     );
   const candidates = listCandidates(recovery);
   // After an aborted upgrade, the nodes run different images. All get the newest that a candidate has run, which reads every candidate's data.

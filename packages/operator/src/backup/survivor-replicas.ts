@@ -15,7 +15,7 @@ import { completeOrHalt } from './survivor-choice.js';
  * part, and is refused for a single node, whose rebuild needs no downtime. Pure.
  */
 export function planReplicaRecovery(
-  { typed, release: { service } }: ClusterSession,
+  { hints, release: { service } }: ClusterSession,
   { stack, seen }: { readonly stack: ClusterDescription; readonly seen: Observation },
   entry: RestoreEntry | null,
   node: string | undefined,
@@ -40,10 +40,10 @@ export function planReplicaRecovery(
       'Most replicas may still have their data, so a repair would lose no write.',
       'Decide whether the data of several nodes is damaged. If so, snapshot and delete their volumes, and repeat this command.',
     ]);
-  const abandon = entry === null ? '' : `${typed.other('restore', '--abandon')}, then `;
+  const abandon = entry === null ? '' : `${hints.other('restore', '--abandon')}, then `;
   throw CommandFailed.of('recovery-refused', 4, [
     'A part of the data has lost all its replicas.',
-    `Decide whether to replace all data with a backup: ${abandon}${typed.other('restore', 'ID')}`,
+    `Decide whether to replace all data with a backup: ${abandon}${hints.other('restore', 'ID')}`,
   ]);
 }
 

@@ -9,11 +9,11 @@ function createAccount(alarms: readonly string[]): BackupAccount {
   const account = new BackupAccount();
   const { service } = account.session.release;
   const base = service.observer?.({} as never);
-  const look = async (nodes: readonly string[]) => ({
+  const observe = async (nodes: readonly string[]) => ({
     ...(await base?.look(nodes)),
     unsafe: alarms.map((value) => ({ node: 'consul-1', setting: 'alarm', value, because: '' })),
   });
-  Object.assign(service, { observer: () => ({ look }) });
+  Object.assign(service, { observer: () => ({ look: observe }) });
   return account;
 }
 

@@ -1,7 +1,7 @@
 import {
   type BackupContent,
   type BackupManifest,
-  clusterInstances,
+  listClusterInstances,
   keepImageUntil,
   tagKeys,
   tagOf,
@@ -16,10 +16,10 @@ import { accessContext } from '../provisioned/session/cluster-secrets.js';
 import { clusterId, type ClusterSession, secretsOf } from '../provisioned/session/cluster-session.js';
 import { type LeasedSession, withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
 import { takeSnapshot } from './backup-content.js';
-import { whenLeaseIsFree, withBackupLease } from './backup-leases.js';
+import { runWhenLeaseIsFree, withBackupLease } from './backup-leases.js';
 import { chooseBackupSource, readOriginalSettings, readRunningStack } from './cluster-state.js';
 import { checkReplicas } from './damaged-replicas.js';
-import { runningMembers } from './members.js';
+import { listRunningMembers } from './members.js';
 import { backupsOf, deleteBackups } from './stored-backups.js';
 import { readBackupPosition } from './survivor-choice.js';
 import { timeId } from './upgrade-copies.js';
@@ -94,7 +94,7 @@ async function backUpVolumes(
   });
   for (const warning of await checkReplicas(session, source)) session.say(`warning: ${warning}`);
   await waitForSnapshots(session, started);
-  return whenLeaseIsFree(session, async () => {
+  return runWhenLeaseIsFree(session, async () => {
     await job.reopenSsh?.();
     return withClusterLease(session, async (leased) => {
       // The cluster may have been resized or destroyed during the wait.
@@ -118,11 +118,11 @@ async function readFacts(
   await requireLogins(session, stack, ['health', 'backup']);
   await checkAlarms(session, opened);
   const now = session.now();
-  const { node, version } = await chooseBackupSource(session, opened.eyes, stack);
+  const { node, version } = await chooseBackupSource(session, opened.observationPorts, stack);
   // Records the leader's own image and release, because before an upgrade, and after an aborted one, the Terraform stack names others.
-  const leader = (await runningMembers(opened.eyes, stack)).find(({ name }) => name === node);
+  const leader = (await listRunningMembers(opened.observationPorts, stack)).find(({ name }) => name === node);
   const imageId = leader?.image ?? stack.imageId;
-  const instances = await clusterInstances(session.clients.ec2Reads, clusterId(session));
+  const instances = await listClusterInstances(session.clients.ec2Reads, clusterId(session));
   const release = tagOf(instances.find((one) => one.id === leader?.instance)?.tags, tagKeys.release);
   const { nodes: secrets, operators } = secretsOf(session);
   const position = await readBackupPosition(leased, stack, leader, version);
@@ -147,10 +147,10 @@ async function readFacts(
 
 async function readDataFormat(
   { formatFact }: BackupSupport,
-  { eyes, reach }: ObservedCluster,
+  { observationPorts, reach }: ObservedCluster,
 ): Promise<Pick<BackupManifest, 'dataFormat'>> {
   if (formatFact === undefined) return {};
-  const dataFormat = (await eyes.driver.look(reach.nodes)).facts?.[formatFact];
+  const dataFormat = (await observationPorts.driver.look(reach.nodes)).facts?.[formatFact];
   return dataFormat === undefined ? {} : { dataFormat };
 }
 
@@ -159,12 +159,17 @@ async function readDataFormat(
  * give its data to every member, clear the alarm, and report a healthy cluster.
  * @throws {CommandFailed} (4)
  */
-async function checkAlarms({ say, typed }: ClusterSession, { eyes, reach }: ObservedCluster): Promise<void> {
-  const alarms = (await eyes.driver.look(reach.nodes)).unsafe.filter(({ setting }) => setting === 'alarm');
+async function checkAlarms(
+  { say, hints }: ClusterSession,
+  { observationPorts, reach }: ObservedCluster,
+): Promise<void> {
+  const alarms = (await observationPorts.driver.look(reach.nodes)).unsafe.filter(
+    ({ setting }) => setting === 'alarm',
+  );
   const corruption = alarms.find(({ value }) => value !== 'NOSPACE');
   if (corruption !== undefined) {
     const because = `A backup could hold corrupt data, because the cluster has the alarm ${corruption.value}. The earlier backups are kept.`;
-    throw CommandFailed.of('member-unhealthy', 4, because, typed.other('status'));
+    throw CommandFailed.of('member-unhealthy', 4, because, hints.other('status'));
   }
   const [full] = alarms;
   if (full !== undefined)

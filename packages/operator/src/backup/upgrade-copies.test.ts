@@ -30,7 +30,7 @@ test.each([
     at,
     plan: { ...plan, hash: String(at) },
   }));
-  const spy = vi.spyOn(aws, 'acceptedPlans').mockResolvedValue(plans);
+  const spy = vi.spyOn(aws, 'readAcceptedPlans').mockResolvedValue(plans);
   onTestFinished(() => spy.mockRestore());
   snapshots.set('snap-1', {
     SnapshotId: 'snap-1',

@@ -1,5 +1,10 @@
 import { basename, join } from 'node:path';
-import { type AcceptedPlan, acceptedPlans, type BackupManifest, volumeSnapshots } from '@moult/aws/internal';
+import {
+  type AcceptedPlan,
+  readAcceptedPlans,
+  type BackupManifest,
+  listVolumeSnapshots,
+} from '@moult/aws/internal';
 import { guardLeft } from '@moult/rolling-upgrade';
 import { guardFound, nothingYet, type Plan, replay } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, requireCapability } from '@moult/service';
@@ -7,7 +12,7 @@ import { clusterPrefix } from '../provisioned/engine/open-cluster.js';
 import { isOut } from '../provisioned/engine/rebuild-member.js';
 import { clusterId, type ClusterSession } from '../provisioned/session/cluster-session.js';
 import { secretStores } from '../provisioned/session/cluster-stores.js';
-import { entriesOf } from '../operations/current-run.js';
+import { readEntries } from '../operations/current-run.js';
 import { keptMs, listLocalSnapshots } from '../rollout/local-snapshots.js';
 import { readSnapshotFile } from './backup-content.js';
 import type { Restorable } from './stored-backups.js';
@@ -42,7 +47,7 @@ export async function upgradeCopies(
   const id = { ...clusterId(session), environment };
   const copies = await listCopies(session, environment);
   if (copies.length === 0) return [];
-  const plans = await acceptedPlans(clients.s3, { bucket, prefix: clusterPrefix(id) });
+  const plans = await readAcceptedPlans(clients.s3, { bucket, prefix: clusterPrefix(id) });
   const { nodes: secrets, operators } = secretStores(clients.ssm, id, null);
   const requiresLogin = await support.requiresLogin({ secrets, operators });
   const read = async ({ at, path }: Copy): ReturnType<Restorable['read']> => {
@@ -50,7 +55,7 @@ export async function upgradeCopies(
     const changed = support.passwords?.find((name) => (modified.get(name)?.getTime() ?? 0) > at);
     if (changed !== undefined) {
       const because = `${operators.path}/${changed} has changed since this copy was taken, so Moult could not authenticate to the restored cluster.`;
-      throw CommandFailed.of('backup-incompatible', 4, because, session.typed.other('backup', 'list'));
+      throw CommandFailed.of('backup-incompatible', 4, because, session.hints.other('backup', 'list'));
     }
     return {
       ...(await readSnapshotFile(session, path)),
@@ -80,8 +85,8 @@ export async function findCopy(
   const { s3 } = session.clients;
   const prefix = clusterPrefix({ ...clusterId(session), environment });
   const place = { bucket: session.stateBucket, prefix };
-  const last = (await acceptedPlans(s3, place)).findLast(({ at }) => at <= Date.parse(copy.manifest.at));
-  const progress = replay(nothingYet, last === undefined ? [] : await entriesOf({ s3, place }, last.run));
+  const last = (await readAcceptedPlans(s3, place)).findLast(({ at }) => at <= Date.parse(copy.manifest.at));
+  const progress = replay(nothingYet, last === undefined ? [] : await readEntries({ s3, place }, last.run));
   // A restore takes its copies between runs, when only an aborted run can have left settings changed.
   const originalSettings = copy.upgradedTo === undefined ? guardLeft(progress) : guardFound(progress);
   return originalSettings === null ? copy : { ...copy, manifest: { ...copy.manifest, originalSettings } };
@@ -145,13 +150,14 @@ function findDataVersion(installing: Plan, own: Plan | undefined): string {
 
 async function listCopies(session: ClusterSession, environment: string): Promise<readonly Copy[]> {
   const support = requireCapability(session.release.service, 'backup');
-  if (support.listReplicaSets !== undefined) return groupByRestore(await volumeCopies(session, environment));
-  if (support.method === 'volume') return volumeCopies(session, environment);
+  if (support.listReplicaSets !== undefined)
+    return groupByRestore(await listVolumeCopies(session, environment));
+  if (support.method === 'volume') return listVolumeCopies(session, environment);
   // A volume also holds keys of its own cluster, so these services load it only in the same environment.
   const isLoadable = support.fromVolume !== undefined && environment === session.config.environment;
-  const volumes = isLoadable ? await volumeCopies(session, environment) : [];
+  const volumes = isLoadable ? await listVolumeCopies(session, environment) : [];
   return [
-    ...(await localCopies(session, environment)),
+    ...(await listLocalCopies(session, environment)),
     ...volumes.filter(({ plan }) => plan.startsWith('restore-')),
   ];
 }
@@ -168,8 +174,8 @@ function groupByRestore(copies: readonly Copy[]): readonly Copy[] {
   return [...sets.values()];
 }
 
-async function volumeCopies(session: ClusterSession, environment: string): Promise<readonly Copy[]> {
-  const all = await volumeSnapshots(session.clients.ec2Reads, { ...clusterId(session), environment });
+async function listVolumeCopies(session: ClusterSession, environment: string): Promise<readonly Copy[]> {
+  const all = await listVolumeSnapshots(session.clients.ec2Reads, { ...clusterId(session), environment });
   return all.flatMap(({ id: snapshot, state, plan, node, at, sizeGiB }) =>
     plan === undefined || state !== 'completed'
       ? []
@@ -177,7 +183,7 @@ async function volumeCopies(session: ClusterSession, environment: string): Promi
   );
 }
 
-async function localCopies({ folder }: ClusterSession, environment: string): Promise<readonly Copy[]> {
+async function listLocalCopies({ folder }: ClusterSession, environment: string): Promise<readonly Copy[]> {
   const all = await listLocalSnapshots(join(folder, '..', '..', environment, basename(folder)));
   return all
     .filter(({ kind }) => kind !== 'partial')

@@ -15,8 +15,8 @@ export async function backUpIfIrreversible(
   stack: ClusterDescription,
   requested: boolean | undefined,
 ): Promise<void> {
-  const { clients, release, typed } = session;
-  const { serviceVersion } = await chooseImage(clients.ec2Reads, release, stack.imageId, typed);
+  const { clients, release, hints } = session;
+  const { serviceVersion } = await chooseImage(clients.ec2Reads, release, stack.imageId, hints);
   const step = assessVersionStep(await observeDataVersions(session, stack), serviceVersion, release.service);
   if (!step.isIrreversible) return;
   const choice = chooseBackup({ ...step, whyNoBackup: explainNoBackup(release.service) }, requested);

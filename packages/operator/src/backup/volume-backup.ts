@@ -4,7 +4,7 @@ import {
   startSnapshot,
   tagKeys,
   type VolumeSnapshot,
-  volumeSnapshots,
+  listVolumeSnapshots,
   withSource,
 } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
@@ -14,8 +14,8 @@ import { buildConnectionTarget } from '../provisioned/rollout/open-run.js';
 import { clusterId, type ClusterSession } from '../provisioned/session/cluster-session.js';
 import type { LeasedSession } from '../provisioned/stack/with-cluster-lease.js';
 import { renameRoles } from '../render/role-names.js';
-import { leaderOf } from './cluster-state.js';
-import { removeSourceVolumes, runningMembers, scriptTarget, sourceVolumesOf, stepMs } from './members.js';
+import { findBackupLeader } from './cluster-state.js';
+import { removeSourceVolumes, listRunningMembers, scriptTarget, sourceVolumesOf, stepMs } from './members.js';
 
 /** Timeout for an EBS snapshot to complete (ms). The first snapshot of a large volume can take many hours. */
 const completionMs = 24 * 3_600_000;
@@ -53,9 +53,9 @@ export async function startSnapshots(
     volumes[name] = await startSnapshot(session.clients.ec2, site, { node: name, volume, tags });
   // Safety rule: the backup fails if the leader has changed, because a former leader may have been rewinding its data when the snapshot was
   // taken.
-  if (isWhole && (await leaderOf(session, opened.eyes, stack)).node !== node) {
+  if (isWhole && (await findBackupLeader(session, opened.observationPorts, stack)).node !== node) {
     const because = renameRoles('The leader changed during the backup.', session.release.service.roleNames);
-    throw CommandFailed.of('member-unhealthy', 4, because, session.typed.again);
+    throw CommandFailed.of('member-unhealthy', 4, because, session.hints.again);
   }
   return { node, volumes };
 }
@@ -67,7 +67,7 @@ export async function waitForSnapshots(
 ): Promise<void> {
   for (const [origin, snapshot] of Object.entries(volumes)) {
     session.say(`waiting for ${snapshot} of ${origin} to complete`);
-    await completedSnapshot({ session, signals: { leave: session.interrupts.first } }, snapshot);
+    await waitForSnapshot({ session, signals: { leave: session.interrupts.first } }, snapshot);
   }
 }
 
@@ -87,7 +87,7 @@ export async function verifySnapshots(
     const { sizeGiB, encrypted } = await requireSnapshot(leased, snapshot);
     if (!encrypted) throw new Error(`${snapshot} is not encrypted, because its volume is not.`);
     sizes.push(sizeGiB);
-    const members = await runningMembers(opened.eyes, stack);
+    const members = await listRunningMembers(opened.observationPorts, stack);
     const reader = members.find(({ name }) => name !== origin) ?? members[0];
     if (reader === undefined) throw new Error(`No instance is running that could verify ${snapshot}.`);
     const temporary = sourceVolumesOf(target);
@@ -106,14 +106,14 @@ export async function verifySnapshots(
 
 /** Safety rule: a snapshot is read again under the lease, because another command may have deleted it since it completed. */
 async function requireSnapshot({ session }: LeasedSession, snapshot: string): Promise<VolumeSnapshot> {
-  const all = await volumeSnapshots(session.clients.ec2Reads, clusterId(session));
+  const all = await listVolumeSnapshots(session.clients.ec2Reads, clusterId(session));
   const found = all.find(({ id }) => id === snapshot);
   if (found === undefined) throw new Error(`${snapshot} was deleted before the backup was stored.`);
   return found;
 }
 
 /** Waits until a snapshot is complete. Rejects if it fails or is deleted. */
-export async function completedSnapshot(
+export async function waitForSnapshot(
   {
     session,
     signals,
@@ -123,7 +123,7 @@ export async function completedSnapshot(
   let missingSince: number | undefined;
   const found = await poll<VolumeSnapshot | null>(
     async () => {
-      const all = await volumeSnapshots(session.clients.ec2Reads, clusterId(session));
+      const all = await listVolumeSnapshots(session.clients.ec2Reads, clusterId(session));
       const value = all.find(({ id }) => id === snapshot);
       if (value !== undefined) {
         missingSince = undefined;

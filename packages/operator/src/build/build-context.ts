@@ -3,7 +3,7 @@ import { EC2Client } from '@aws-sdk/client-ec2';
 import { newClients } from '@moult/aws';
 import {
   ignoreFolder,
-  callerIdentity,
+  readCallerIdentity,
   closeClients,
   environmentSettings,
   thisProcess,
@@ -17,12 +17,12 @@ import {
   watchFor,
 } from '@moult/image-builder/internal';
 import type { CloudAccess } from '../account/cloud-access.js';
-import { cloudFor } from '../account/cloud-for.js';
+import { selectCloud } from '../account/cloud-for.js';
 import { withVariables } from '../account/command-setup.js';
 import { credentialsFailed } from '../account/credentials-failed.js';
 import type { Config } from '../config/config.js';
 import { type DefinedCluster, definedConfig } from '../defined/context.js';
-import { imageDefinition } from '../defined/image-definition.js';
+import { buildImageDefinition } from '../defined/image-definition.js';
 import { type Frontend, processFrontend } from '../program/frontend.js';
 
 /** The settings of a build that depend on the definition. */
@@ -63,14 +63,14 @@ export async function openBuildContext(
   const { say, screen } = frontend;
   const { environment } = first.invocation;
   const location = locationOf(first);
-  const cloud = withVariables(await cloudFor(location, environment), environment);
+  const cloud = withVariables(await selectCloud(location, environment), environment);
   if (cloud.notice !== undefined) say(cloud.notice);
   const account = await readAccountId(cloud);
   const opened: EC2Client[] = [];
   return {
     account,
     ec2: async (region) => {
-      const { client } = await cloudFor({ cloud: location.cloud, region }, environment);
+      const { client } = await selectCloud({ cloud: location.cloud, region }, environment);
       const ec2 = withAllPages(
         new EC2Client({ ...environmentSettings(environment), ...client, maxAttempts: 5 }),
       );
@@ -95,7 +95,7 @@ export async function openBuildContext(
 export async function readAccountId(cloud: CloudAccess): Promise<string> {
   const clients = newClients(cloud.client);
   try {
-    return (await callerIdentity(clients.sts)).account;
+    return (await readCallerIdentity(clients.sts)).account;
   } catch (error) {
     throw credentialsFailed(error, cloud);
   } finally {
@@ -113,7 +113,7 @@ async function bake(
   const options: { readonly subnet?: string; readonly admit?: string } = invocation.options;
   const logDir = join(home, 'logs');
   ignoreFolder(home, logDir);
-  return build(await imageDefinition(cluster, images, { folder, substitute: false }), {
+  return build(await buildImageDefinition(cluster, images, { folder, substitute: false }), {
     ...settings,
     mode: 'publish',
     cacheDir: buildDirectories(environment).cacheDir,

@@ -1,11 +1,16 @@
 import { join, resolve } from 'node:path';
 import { newClients } from '@moult/aws';
-import { closeClients, ignoreFolder, imageNamed, thisProcess, variable } from '@moult/aws/internal';
+import { closeClients, ignoreFolder, findNamedImage, thisProcess, variable } from '@moult/aws/internal';
 import { build } from '@moult/image-builder';
-import { buildDirectories, describeImage, scriptDefinition, watchFor } from '@moult/image-builder/internal';
+import {
+  buildDirectories,
+  describeImage,
+  createScriptDefinition,
+  watchFor,
+} from '@moult/image-builder/internal';
 import { CommandFailed } from '@moult/service';
 import { z } from 'zod';
-import { cloudFor } from '../account/cloud-for.js';
+import { selectCloud } from '../account/cloud-for.js';
 import { readConfig } from '../account/command-setup.js';
 import type { DefinedInvocation } from '../defined/context.js';
 import { say } from '../program/say.js';
@@ -41,18 +46,18 @@ export async function buildFromScript(
   const { base: named, script, name, user, rootSize: rootGiB, refresh, subnet, admit } = parsed.data;
   // Placeholders for settings that only clusters need.
   const fixed = { environment: 'build', cluster: 'build', keyPair: 'build' };
-  const cloud = await cloudFor(await readConfig({ options: given, environment, fixed }), environment);
+  const cloud = await selectCloud(await readConfig({ options: given, environment, fixed }), environment);
   if (cloud.notice !== undefined) say(cloud.notice);
   await readAccountId(cloud);
   const clients = newClients(cloud.client);
   try {
-    const found = await imageNamed(clients, named).catch((error: unknown) => {
+    const found = await findNamedImage(clients, named).catch((error: unknown) => {
       if (!(error instanceof Error && error.name === 'ParameterNotFound')) throw error;
       return { kind: 'none', because: `The SSM parameter ${named} does not exist.` } as const;
     });
     if (found.kind === 'none') throw CommandFailed.of('image-not-found', 1, `--base: ${found.because}`);
     const base = (await describeImage(clients.ec2Reads, found.image.id)) ?? {};
-    const loaded = await scriptDefinition({ base, script, name, user, rootGiB });
+    const loaded = await createScriptDefinition({ base, script, name, user, rootGiB });
     say(`base image: ${found.image.name}; login user: ${loaded.definition.user} (--user changes it)`);
     const home = resolve(variable(environment, 'MOULT_HOME') ?? '.moult');
     const logDir = join(home, 'logs');

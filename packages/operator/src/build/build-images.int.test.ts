@@ -12,14 +12,14 @@ import { findImage, withAllPages } from '@moult/aws/internal';
 import { changeStatus, describeImage, tagList } from '@moult/image-builder/internal';
 import { LocalCloud } from '@moult/local-cloud';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { localImageId } from '../defined/pinned-image.js';
+import { findLocalImageId } from '../defined/pinned-image.js';
 import { imageIdentity } from '../definition/resolved.js';
 import { type BuildCloud, type BuildProject, buildProject } from '../testing/build-project.js';
 import { resolved } from '../testing/definitions.js';
 
 const [homeRegion, farRegion, otherAccount] = ['eu-north-1', 'ap-south-1', '210987654321'];
 const kmsKey = `arn:aws:kms:${homeRegion}:123456789012:key/images`;
-const patience = { timeout: 120_000, interval: 200 };
+const polling = { timeout: 120_000, interval: 200 };
 let home: LocalCloud;
 let far: LocalCloud;
 let other: LocalCloud;
@@ -45,12 +45,12 @@ async function boot(cloud: LocalCloud, ImageId: string): Promise<string> {
   const state = async () =>
     (await ec2(cloud).send(new DescribeInstancesCommand({ InstanceIds: [id] }))).Reservations?.[0]
       ?.Instances?.[0]?.State?.Name;
-  await expect.poll(state, patience).toBe('running');
+  await expect.poll(state, polling).toBe('running');
   return id;
 }
 
 async function available(imageId = ''): Promise<string> {
-  await expect.poll(async () => (await describeImage(ec2(home), imageId))?.State, patience).toBe('available');
+  await expect.poll(async () => (await describeImage(ec2(home), imageId))?.State, polling).toBe('available');
   return imageId;
 }
 
@@ -87,7 +87,7 @@ const as = (first: LocalCloud, second = first): BuildCloud => ({
 async function imageIn(cloud: LocalCloud, project: BuildProject): Promise<string> {
   const [pinned] = await project.pins();
   const place = { account: cloud.accountId, region: cloud.region };
-  const id = (pinned && (await localImageId(ec2(cloud), pinned, place))) ?? '';
+  const id = (pinned && (await findLocalImageId(ec2(cloud), pinned, place))) ?? '';
   expect(await findImage(ec2(cloud), imageIdentity(resolved('3.5.16')), id)).toMatchObject({
     kind: 'found',
     versions: { etcd: '3.5.16' },

@@ -1,7 +1,7 @@
 import { join, relative } from 'node:path';
 import {
   type DefinedCluster,
-  definedCluster,
+  resolveDefinedCluster,
   type DefinedInvocation,
   requireAccount,
 } from '../defined/context.js';
@@ -64,7 +64,9 @@ export async function buildImages({
   // are in use.
   const clusters = await Promise.all(
     chosen.map((written) =>
-      Promise.all(Object.keys(written.environments).map((name) => definedCluster(invocation, written, name))),
+      Promise.all(
+        Object.keys(written.environments).map((name) => resolveDefinedCluster(invocation, written, name)),
+      ),
     ),
   );
   const selected = clusters.flat().filter((one) => isSelected(one, environment));

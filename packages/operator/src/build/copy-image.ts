@@ -4,7 +4,7 @@ import { isFatalAwsError, poll } from '@moult/aws/internal';
 import { buildFeatureTags, describeImage, tagKeys, tagList } from '@moult/image-builder/internal';
 import { CommandFailed } from '@moult/service';
 import type { DefinedCluster } from '../defined/context.js';
-import { copiesOf, copyOfTag } from '../defined/pinned-image.js';
+import { listImageCopies, copyOfTag } from '../defined/pinned-image.js';
 import type { PinnedImage } from '../definition/lock-file.js';
 import { imageIdentity } from '../definition/resolved.js';
 import type { BuildContext } from './build-context.js';
@@ -30,9 +30,9 @@ export async function ensureCopy(
   request: CopyRequest,
 ): Promise<Image> {
   const { cluster, pinned } = request;
-  const [available] = await copiesOf(ec2, pinned, 'available');
+  const [available] = await listImageCopies(ec2, pinned, 'available');
   if (available !== undefined) return available;
-  const [pending] = await copiesOf(ec2, pinned, 'pending');
+  const [pending] = await listImageCopies(ec2, pinned, 'pending');
   const imageId = pending?.ImageId ?? (await ec2.send(copyCommand(request, context.now()))).ImageId ?? '';
   context.say(`${cluster.definition.name}: copying ${pinned.imageId} from ${pinned.region} to ${imageId}`);
   return poll<Image>(

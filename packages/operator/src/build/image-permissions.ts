@@ -1,6 +1,6 @@
 import { imagePolicy, type PolicyDocument } from '@moult/aws/internal';
 import { partitionOf } from '@moult/cluster-stack/internal';
-import { type DefinedCluster, definedCluster } from '../defined/context.js';
+import { type DefinedCluster, resolveDefinedCluster } from '../defined/context.js';
 import { loadClusters, selectClusters } from '../definition/load.js';
 import { imageIdentity } from '../definition/resolved.js';
 import { locationOf } from './build-context.js';
@@ -37,7 +37,7 @@ async function findOwners({
   });
   const all = await Promise.all(
     written.flatMap((one) =>
-      Object.keys(one.environments).map((name) => definedCluster(invocation, one, name)),
+      Object.keys(one.environments).map((name) => resolveDefinedCluster(invocation, one, name)),
     ),
   );
   return all.filter(

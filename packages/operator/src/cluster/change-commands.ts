@@ -3,7 +3,7 @@ import type { AdoptedOptions } from '../adopted/managed-adopted.js';
 import { sayUnchecked, warnOfUnrestorableBackup } from '../backup/restorable-backups.js';
 import { adoptedChange } from '../defined/adopted-change.js';
 import { applyChange, type Change, planChange } from '../defined/plan-and-apply.js';
-import { provisionedChange } from '../defined/provisioned-change.js';
+import { readProvisionedChange } from '../defined/provisioned-change.js';
 import { finalizeDefined, rollBackDefined } from '../defined/recover.js';
 import type { Interrupts } from '../program/interrupts.js';
 import { controlDefined } from '../defined/control.js';
@@ -51,7 +51,7 @@ function withChange(
   const { cluster } = command;
   if (cluster.adopted === null)
     return withProvisioned(command, 'own', async (session) => {
-      const code = await work(await provisionedChange(cluster, session), session);
+      const code = await work(await readProvisionedChange(cluster, session), session);
       return command.name === 'apply' ? checkBackup(command, session, code) : code;
     });
   const { image, service } = cluster.definition;

@@ -96,15 +96,15 @@ test('a failure of the front end stops a command at its safe point, and becomes 
     ...caller,
     openFrontend: (signal, fail) => ({ ...caller.openFrontend(signal, fail), say: () => fail(cause) }),
   });
-  const wishes: string[] = [];
+  const stopRequests: string[] = [];
   const running = runner.run('apply', {}, ({ frontend }) => {
     using interrupts = frontend.openInterrupts(frontend.say);
     frontend.say('a node is down');
-    wishes.push(interrupts.wish());
+    stopRequests.push(interrupts.wish());
     return Promise.resolve(130);
   });
   await expect(running).rejects.toMatchObject({ name: 'ClusterError', cause });
-  expect(wishes).toEqual(['safe-point']);
+  expect(stopRequests).toEqual(['safe-point']);
 });
 
 test("a rehearsal's commands never prompt for the expiry of the credentials", async () => {

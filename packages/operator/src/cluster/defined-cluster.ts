@@ -3,18 +3,18 @@ import { abandonRestore } from '../backup/abandon-restore.js';
 import { restore } from '../backup/restore.js';
 import { repairDefined, replaceDefined } from '../defined/recover.js';
 import { restoreDefined } from '../defined/restore.js';
-import { access } from '../provisioned/commands/access.js';
+import { manageAccess } from '../provisioned/commands/access.js';
 import {
   type AccessRequest,
   createEndRequest,
   createIssueRequest,
 } from '../provisioned/commands/access-request.js';
 import { destroy } from '../provisioned/commands/destroy.js';
-import { outputs } from '../provisioned/commands/outputs.js';
+import { printOutputs } from '../provisioned/commands/outputs.js';
 import { preflight } from '../provisioned/commands/preflight.js';
 import { renewCertificates } from '../provisioned/commands/renew-certificates.js';
 import { sweepAll } from '../provisioned/commands/sweep.js';
-import { type JournalOptions, journal, readRunJournal } from '../rollout/journal.js';
+import { type JournalOptions, printJournal, readRunJournal } from '../rollout/journal.js';
 import type { BuiltImage, Cluster, CommandOptions } from './api.js';
 import { build } from './build-command.js';
 import { apply, control, finalize, plan, rollBack, switchover } from './change-commands.js';
@@ -136,18 +136,18 @@ function createReadCommands(
     status: (options) => runner.ask('status', options, readStatus),
     outputs: (options) =>
       runner.ask('outputs', options, (command, answer) =>
-        withProvisioned(command, 'recorded', (session) => outputs(session, answer)),
+        withProvisioned(command, 'recorded', (session) => printOutputs(session, answer)),
       ),
     journal: ({ run, ...options } = {}) =>
       runner.ask('journal', options, (command, answer) =>
-        withRunRecords(command, async ({ typed }, records) => {
-          answer(await readRunJournal(records, run, typed));
+        withRunRecords(command, async ({ hints }, records) => {
+          answer(await readRunJournal(records, run, hints));
           return 0;
         }),
       ),
     printJournal: (options) =>
       runner.ask('journal', {}, (command) =>
-        withRunRecords(command, (caller, records) => journal(caller, records, options)),
+        withRunRecords(command, (caller, records) => printJournal(caller, records, options)),
       ),
     connect: async (use, options) => {
       // The function's outcome is passed on unchanged, so that its own errors do not become a `ClusterError`.
@@ -194,7 +194,7 @@ function createAccessCommands(
     answer?: (data: never) => void,
   ): Promise<number> =>
     withProvisioned(command, 'recorded', (session) =>
-      access(session, request, {
+      manageAccess(session, request, {
         confirm: createPrompt(command, session),
         answer: answer as ((data: unknown) => void) | undefined,
       }),
@@ -276,7 +276,7 @@ function createDataCommands(
     destroy: ({ deleteData = false, ...options } = {}) =>
       runner.ask(['destroy', { 'delete-data': deleteData }], options, (command) =>
         withProvisioned(command, 'recorded', (session) => {
-          const next = session.typed.other('destroy', deleteData ? '--yes --delete-data' : '--yes');
+          const next = session.hints.other('destroy', deleteData ? '--yes --delete-data' : '--yes');
           return destroy(session, { deleteData, confirm: createPrompt(command, session, next) });
         }),
       ),

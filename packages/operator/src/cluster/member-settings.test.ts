@@ -28,7 +28,7 @@ test('a member that is configured without a vote needs no repair', async () => {
   vi.spyOn(operator.scenario, 'hands').mockImplementation((faults) => {
     const hands = createHands(faults);
     const observe = hands.ports.driver.look.bind(hands.ports.driver);
-    const look = async (nodes: readonly string[]) => {
+    const inspect = async (nodes: readonly string[]) => {
       const seen = await observe(nodes);
       const view = { leader: 'kv-1', voters: ['kv-1', 'kv-2'] };
       const members = seen.members.map((one) => ({
@@ -37,7 +37,7 @@ test('a member that is configured without a vote needs no repair', async () => {
       }));
       return { ...seen, members };
     };
-    Object.assign(hands.ports.driver, { look });
+    Object.assign(hands.ports.driver, { look: inspect });
     return hands;
   });
   const { said, next, status } = await operator.run('status');

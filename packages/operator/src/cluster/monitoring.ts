@@ -100,13 +100,13 @@ function exceedsLimit(
 }
 
 function describeOverdue(
-  { typed }: ClusterSession,
+  { hints }: ClusterSession,
   state: string,
   { maxAge, isDefault }: BackupLimit,
 ): string {
   const limit =
     isDefault === true ? `production needs one from the last ${maxAge}` : `backup.maxAge is ${maxAge}`;
-  return `warning: ${state}, but ${limit}. To take one: ${typed.other('backup')}`;
+  return `warning: ${state}, but ${limit}. To take one: ${hints.other('backup')}`;
 }
 
 async function readCertificates(session: ClusterSession): Promise<Monitoring['certificates']> {

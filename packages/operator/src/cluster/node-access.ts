@@ -1,8 +1,8 @@
 import { S3Pins } from '@moult/aws';
-import { clusterInstances, type ClusterInstance, type SshSession } from '@moult/aws/internal';
+import { listClusterInstances, type ClusterInstance, type SshSession } from '@moult/aws/internal';
 import { CommandFailed } from '@moult/service';
 import { adoptedPlace } from '../adopted/cluster/record.js';
-import { machineSessions } from '../adopted/machine-sessions.js';
+import { openMachineSessions } from '../adopted/machine-sessions.js';
 import { SshPools } from '../provisioned/engine/open-cluster.js';
 import { buildConnectionTarget } from '../provisioned/rollout/open-run.js';
 import { clusterId, readCurrentStackState } from '../provisioned/session/cluster-session.js';
@@ -34,14 +34,14 @@ export function withNodeAccess(
 ): Promise<number> {
   if (command.cluster.adopted !== null) return withAdopted(command, (one) => work(createAdoptedAccess(one)));
   return withProvisioned(command, 'recorded', async (session) => {
-    const { clients, config, release, typed, say, interrupts } = session;
+    const { clients, config, release, hints, say, interrupts } = session;
     const stack = (await readCurrentStackState(session))?.lastKnown ?? null;
     if (stack === null)
       throw CommandFailed.of(
         'no-cluster',
         1,
         `There is no cluster in ${config.environment}.`,
-        typed.other('status'),
+        hints.other('status'),
       );
     const target = await buildConnectionTarget(session, stack);
     return work({
@@ -50,7 +50,7 @@ export function withNodeAccess(
       withSession: async (node, use) => {
         const volume = stack.nodes.find(({ name }) => name === node)?.volumeId;
         const instance = chooseInstance(
-          await clusterInstances(clients.ec2Reads, clusterId(session)),
+          await listClusterInstances(clients.ec2Reads, clusterId(session)),
           node,
           volume,
         );
@@ -63,8 +63,8 @@ export function withNodeAccess(
           : [
               `SSH to the machines is open to ${stack.choices.operatorCidr}.`,
               release.service.backup === undefined
-                ? `If that is not your address, apply opens it to you: ${typed.other('apply')}`
-                : `If that is not your address, a backup opens it to you: ${typed.other('backup', '--keep-ssh')}`,
+                ? `If that is not your address, apply opens it to you: ${hints.other('apply')}`
+                : `If that is not your address, a backup opens it to you: ${hints.other('backup', '--keep-ssh')}`,
             ],
       say,
       signal: interrupts.first,
@@ -96,7 +96,7 @@ export function createAdoptedAccess({ account, cluster }: Adopted): NodeAccess {
     nodeUnits: new Map(cluster.nodes.map(({ name, unit }) => [name, unit])),
     withSession: async (node, use) => {
       // Each login has its own pool, because an upgrade replaces the root volume and its host keys.
-      await using pool = await machineSessions(account, cluster, pins);
+      await using pool = await openMachineSessions(account, cluster, pins);
       return await use(
         await pool.open(cluster.nodes.find(({ name }) => name === node)?.instance ?? node, loginMs),
       );

@@ -2,7 +2,7 @@ import { CommandFailed, type ExitCode } from '@moult/service';
 import { type Account, withAccount } from '../adopted/cluster/account.js';
 import type { AdoptedCluster } from '../adopted/cluster/record.js';
 import { withSavedRoute } from '../adopted/cluster/saved-route.js';
-import { adoptedCluster } from '../adopted/commands.js';
+import { readAdoptedCluster } from '../adopted/commands.js';
 import { readManagedAdopted } from '../adopted/managed-adopted.js';
 import { openAdopted } from '../adopted/open-adopted.js';
 import { requireAdoptedAs } from '../defined/adopted-change.js';
@@ -29,7 +29,7 @@ export interface Adopted {
 function describeStart({ name, cluster, frontend }: Pick<Command, 'cluster' | 'frontend' | 'name'>) {
   return {
     frontend,
-    typed: cluster.hints,
+    hints: cluster.hints,
     environment: cluster.invocation.environment,
     ...findStartTraits(name),
   };
@@ -101,7 +101,7 @@ export function withAdopted(
     // The definition's settings are passed as options, so that they override environment variables, while flags still override them.
     { ...describeStart(command), options: { ...accessSettings(cluster.access), ...options }, services },
     async (account) => {
-      const record = await adoptedCluster(account, name);
+      const record = await readAdoptedCluster(account, name);
       requireAdoptedAs(cluster, { account, record });
       return work({ account: withChecksOf(await withSavedRoute(account, name), cluster), cluster: record });
     },

@@ -1,9 +1,9 @@
 import type { PolicyDocument } from '@moult/aws/internal';
-import { listProblems, type MemberSeen } from '@moult/rolling-upgrade/internal';
+import { listProblems, type ObservedMember } from '@moult/rolling-upgrade/internal';
 import type { AdoptedCluster } from '../adopted/cluster/record.js';
 import { connectAdopted } from '../adopted/connect-adopted.js';
 import { runRecordsOf } from '../adopted/managed-adopted.js';
-import { policyFor } from '../adopted/policy-for.js';
+import { buildAdoptedPolicy } from '../adopted/policy-for.js';
 import type { RunRecords } from '../operations/current-run.js';
 import { deriveImagePolicy } from '../build/image-permissions.js';
 import { readMissingIsolation, readOutdatedWorkflows } from '../defined/missing-isolation.js';
@@ -11,12 +11,12 @@ import { readMissingProtections } from '../defined/missing-protections.js';
 import { policyToPrint } from '../program/policy-parts.js';
 import { connect as connectProvisioned } from '../provisioned/commands/connect.js';
 import type { Status } from '../provisioned/commands/operate.js';
-import { policy as provisionedPolicy, type PolicyRequest } from '../provisioned/commands/policy.js';
+import { printPolicy as provisionedPolicy, type PolicyRequest } from '../provisioned/commands/policy.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
 import { recordsOf } from '../provisioned/session/cluster-session.js';
 import { formatNodeHints } from '../render/ssh-command.js';
-import type { journal } from '../rollout/journal.js';
-import { clusterStatus, type RunStatus } from '../rollout/status.js';
+import type { printJournal } from '../rollout/journal.js';
+import { printClusterStatus, type RunStatus } from '../rollout/status.js';
 import type { ConnectRequest } from '../tunnel/with-tunnel.js';
 import type { ClusterStatus, NodeStatus } from './api.js';
 import { withManaged } from './change-commands.js';
@@ -36,17 +36,17 @@ export function readStatus(command: Command, answer: (status: ClusterStatus) => 
           readMissingIsolation(command.cluster, session, running),
         ]);
         if (details.cluster === null) return details;
-        session.say(formatNodeHints(session.typed));
+        session.say(formatNodeHints(session.hints));
         return { ...details, ...(await readMonitoring(session, chooseBackupLimit(command.cluster))) };
       };
-      return clusterStatus({ ...managed, describe }, (status) =>
+      return printClusterStatus({ ...managed, describe }, (status) =>
         answer({ ...status, nodes: listProvisionedNodes(status), next: command.readNextStep() }),
       );
     });
   return withManaged(command, async (managed) => {
     for (const warning of await readOutdatedWorkflows(command.cluster.invocation.folder))
       managed.runner.say(`warning: ${warning}`);
-    return clusterStatus(managed, (status) =>
+    return printClusterStatus(managed, (status) =>
       answer({ ...status, nodes: listAdoptedNodes(status), next: command.readNextStep() }),
     );
   });
@@ -67,7 +67,7 @@ function listAdoptedNodes({
   members = [],
 }: RunStatus & {
   readonly cluster?: AdoptedCluster;
-  readonly members?: readonly MemberSeen[];
+  readonly members?: readonly ObservedMember[];
 }): readonly NodeStatus[] {
   return members.map(({ node, answer }) => ({
     node,
@@ -81,7 +81,7 @@ function listAdoptedNodes({
 /** Runs `work` with the location of the cluster's runs. */
 export function withRunRecords(
   command: Command,
-  work: (caller: Parameters<typeof journal>[0], records: RunRecords) => Promise<number>,
+  work: (caller: Parameters<typeof printJournal>[0], records: RunRecords) => Promise<number>,
 ): Promise<number> {
   return command.cluster.adopted === null
     ? withProvisioned(command, 'recorded', (session) => work(session, recordsOf(session)))
@@ -115,7 +115,7 @@ export function buildPolicy(
   if (command.cluster.adopted === null)
     return withProvisionedOptions(command, (options) => provisionedPolicy(options, { ...request, answer }));
   return withAdopted(command, async ({ account, cluster }) => {
-    answer(policyToPrint(await policyFor(account, cluster, 'checked'), request.part));
+    answer(policyToPrint(await buildAdoptedPolicy(account, cluster, 'checked'), request.part));
     return 0;
   });
 }

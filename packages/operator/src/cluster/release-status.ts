@@ -4,7 +4,7 @@ import { readMissingReleaseProtections } from '../defined/missing-protections.js
 import type { Status } from '../provisioned/commands/operate.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
-import { clusterStatus } from '../rollout/status.js';
+import { printClusterStatus } from '../rollout/status.js';
 import { chooseBackupLimit, readBackupStatus } from './monitoring.js';
 import type { ClusterStatus } from './results.js';
 import { describeWithWarnings } from './status-warnings.js';
@@ -24,11 +24,11 @@ export async function readReleaseStatus(
   const describe: typeof managed.describe = async () => {
     const details = await describeWithWarnings(session, managed, (running) => [
       readMissingReleaseProtections(session, running),
-      readMissingDenial(session, session.typed.other('upgrade')),
-      readMissingDataProtections({ service: release.service, hints: session.typed }, session, running),
+      readMissingDenial(session, session.hints.other('upgrade')),
+      readMissingDataProtections({ service: release.service, hints: session.hints }, session, running),
     ]);
     if (details.cluster === null || limit === undefined) return details;
     return { ...details, backup: await readBackupStatus(session, undefined, limit) };
   };
-  return clusterStatus({ ...managed, describe }, answer);
+  return printClusterStatus({ ...managed, describe }, answer);
 }

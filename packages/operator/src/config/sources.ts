@@ -31,6 +31,6 @@ export const sources: Readonly<Record<keyof Config, { readonly flag: string; rea
 };
 
 /** The flag and variable of a setting, for messages: `--cidr or MOULT_CIDR`. */
-export function typedIn(key: keyof Config): string {
+export function nameFlagAndVariable(key: keyof Config): string {
   return `${sources[key].flag} or ${sources[key].variable}`;
 }

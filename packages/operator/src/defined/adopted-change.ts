@@ -1,6 +1,6 @@
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { checkImage } from '../adopted/check-image.js';
-import { imageFor } from '../adopted/choose-image.js';
+import { chooseAdoptedImage } from '../adopted/choose-image.js';
 import type { Account } from '../adopted/cluster/account.js';
 import type { AdoptedCluster } from '../adopted/cluster/record.js';
 import { runRecordsOf } from '../adopted/managed-adopted.js';
@@ -8,7 +8,7 @@ import { removeRehearsalRecord, writeRehearsalRecord } from '../definition/rehea
 import { digestOf } from '../definition/resolved.js';
 import { moultBuild } from '../program/moult-build.js';
 import { cautionLine } from '../render/plan-lines.js';
-import { currentRun } from '../operations/current-run.js';
+import { observeCurrentRun } from '../operations/current-run.js';
 import { adoptedBackups } from '../rollout/backup-choice.js';
 import type { ManagedCluster } from '../rollout/managed-cluster.js';
 import { planCluster } from '../rollout/plan.js';
@@ -84,7 +84,7 @@ export function adoptedChange(cluster: DefinedCluster, adopted: Adopted, managed
         answer(result);
       }),
     apply: async ({ verify, override }) => {
-      verify(basisOf(await currentRun(runRecordsOf(account, record))));
+      verify(basisOf(await observeCurrentRun(runRecordsOf(account, record))));
       return upgradeCluster(managed, override === undefined ? [] : [overrideCaution(override)]);
     },
     // Runs `upgrade` even if the plan is empty, to resume Auto Scaling in case a killed command left it suspended.
@@ -104,7 +104,11 @@ export async function rehearseAdopted(
   const adopted = identityOf({ account, record });
   // Safety rule: the record of an earlier pass is removed first, so that it cannot outlive a check that fails or is killed.
   await removeRehearsalRecord(home, { from: null, to: definition, adopted }, copy);
-  const code = await checkImage(account, record, await imageFor(account, record, definition.image.id ?? ''));
+  const code = await checkImage(
+    account,
+    record,
+    await chooseAdoptedImage(account, record, definition.image.id ?? ''),
+  );
   if (code !== 0) return code;
   const path = await writeRehearsalRecord(
     home,

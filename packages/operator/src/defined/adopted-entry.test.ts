@@ -6,7 +6,7 @@ import { writeRehearsalRecord } from '../definition/rehearsal-record.js';
 import { folderWith } from '../testing/definitions.js';
 import { rehearseAdopted } from './adopted-change.js';
 import { type AdoptedUpgrade, refuseUnrehearsedUpgrade } from './adopted-guard.js';
-import { definedCluster } from './context.js';
+import { resolveDefinedCluster } from './context.js';
 
 const definition = {
   name: 'legacy',
@@ -25,7 +25,7 @@ async function prod() {
   const line = commandLine();
   const services = [{ name: 'etcd', load: () => Promise.resolve(etcd) }];
   const written = selectCluster(await loadClusters(line.folder), {});
-  return definedCluster({ ...line, services }, written, 'prod');
+  return resolveDefinedCluster({ ...line, services }, written, 'prod');
 }
 
 function upgrade(kind: string, changes: Partial<AdoptedUpgrade> = {}): AdoptedUpgrade {

@@ -27,7 +27,7 @@ export async function refuseUnrehearsedUpgrade(
   line: CommandLine & { readonly folder: string },
 ): Promise<void> {
   if (continuesRun(managed, image)) return;
-  const definitions = await definitionsOf({ name, account, region }, line.folder);
+  const definitions = await findDefinitions({ name, account, region }, line.folder);
   const strict = definitions.find(({ requireRehearsal }) => requireRehearsal);
   if (strict === undefined) return;
   const where = definedAs(strict);
@@ -51,7 +51,7 @@ export function withChecksOf(account: Account, target: ClusterTarget): Account {
  * @throws {CommandFailed} (1) if the definition is invalid.
  */
 export async function withDefinedChecks(account: Account, name: string, folder: string): Promise<Account> {
-  const definitions = await definitionsOf({ name, account: account.id, region: account.region }, folder);
+  const definitions = await findDefinitions({ name, account: account.id, region: account.region }, folder);
   const target = definitions.find(({ access }) => access.checks !== undefined);
   const checked = target === undefined ? account : withChecksOf(account, target);
   return { ...checked, isProduction: definitions.some(isProduction) };
@@ -62,7 +62,7 @@ function definedAs({ definition, environment }: ClusterTarget): NonNullable<Acco
 }
 
 /** Finds the environments in the folder's `moult.config.ts` that refer to this adopted cluster. */
-async function definitionsOf(
+async function findDefinitions(
   { name, account, region }: Pick<AdoptedUpgrade, 'account' | 'name' | 'region'>,
   folder: string,
 ): Promise<readonly ClusterTarget[]> {

@@ -16,7 +16,7 @@ import { recordedSession, stateKey, terraformState } from '../testing/recorded-s
 import { description, instances } from '../testing/test-session.js';
 import { releaseName, writeDeployment } from './deployment-record.js';
 import { applyChange, planChange } from './plan-and-apply.js';
-import { provisionedChange } from './provisioned-change.js';
+import { readProvisionedChange } from './provisioned-change.js';
 import { repairDefined, rollBackDefined } from './recover.js';
 
 const fakes = vi.hoisted(() => ({
@@ -128,7 +128,7 @@ async function scene(wanted: ResolvedCluster, answers = {}) {
     });
   await record(running);
   const apply = async (options = {}, defined = cluster) =>
-    applyChange(await provisionedChange(defined, session), { confirm, ...options });
+    applyChange(await readProvisionedChange(defined, session), { confirm, ...options });
   const repairedWith = async () => {
     await repairDefined(cluster, session);
     return fakes.specs.at(-1);
@@ -237,7 +237,7 @@ describe('apply --backup', () => {
     const { apply, cluster, session, store, folder } = await scene(of('1.8.7'));
     const saved = join(folder, 'plan.json');
     const state = store.objects.get(stateKey) ?? '';
-    await planChange(await provisionedChange(cluster, session), { out: saved, answer: () => undefined });
+    await planChange(await readProvisionedChange(cluster, session), { out: saved, answer: () => undefined });
     store.objects.set(stateKey, `${state} `);
     await expect(apply({ backup, saved })).rejects.toMatchObject({ reasons: ['stale-plan'] });
     expect(fakes.backUp).not.toHaveBeenCalled();
@@ -263,7 +263,7 @@ describe('apply --backup', () => {
     const saved = join(folder, 'plan.json');
     const state = terraformState({ ...description, launchTemplate: { id: 'lt-0a', version: 2 } });
     store.objects.set(stateKey, state);
-    await planChange(await provisionedChange(cluster, session), { out: saved, answer: () => undefined });
+    await planChange(await readProvisionedChange(cluster, session), { out: saved, answer: () => undefined });
     fakes.backUp.mockRejectedValueOnce(new Error('no leader'));
     await expect(apply({ backup, saved })).rejects.toThrow('no leader');
     store.objects.set(stateKey, `${state} `);

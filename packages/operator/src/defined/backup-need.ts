@@ -34,11 +34,11 @@ export interface UpgradeBackupNeed extends BackupNeed {
  */
 export async function readBackupNeed(upgrade: Upgrade): Promise<UpgradeBackupNeed> {
   const { session, managed, wanted, isDeployed } = upgrade;
-  const { clients, release, typed } = session;
+  const { clients, release, hints } = session;
   // A resumed run may have to bring a node back, which must not depend on a backup.
   if (isOngoing(managed.situation))
     return { isIrreversible: false, whyNoBackup: 'an unfinished run is resumed' };
-  const { serviceVersion } = await chooseImage(clients.ec2Reads, release, wanted.imageId, typed);
+  const { serviceVersion } = await chooseImage(clients.ec2Reads, release, wanted.imageId, hints);
   const versions = keepsData(session) ? await readDataVersions(upgrade) : { running: [], lastUsed: [] };
   const step = assessVersionStep(versions, serviceVersion, release.service);
   if (isBare(managed.situation)) return { ...step, whyNoBackup: 'no instance is running' };

@@ -3,7 +3,7 @@ import type { ServiceImages } from '@moult/image-builder';
 import { expect, test } from 'vitest';
 import type { ServiceEntry } from '../adopted/cluster/services.js';
 import { adoptable } from '../testing/adopted-account.js';
-import { locatedCluster } from './context.js';
+import { locateCluster } from './context.js';
 
 const load = () => Promise.resolve(adoptable.consul);
 const images = () => Promise.resolve({} as ServiceImages);
@@ -15,7 +15,7 @@ function locate(other: ServiceEntry) {
     service: { name: 'consul', version: '1.8.7' },
     environments: { prod: {} },
   };
-  return locatedCluster(
+  return locateCluster(
     { args: [], options: {}, environment: {}, folder: tmpdir(), services },
     definition,
     'prod',

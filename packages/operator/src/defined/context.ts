@@ -17,7 +17,7 @@ import { type ClusterTarget, resolveAccess, resolveCluster } from '../definition
 import type { ResolvedCluster } from '../definition/resolved.js';
 import { accessSettings, settingsOf } from '../definition/settings.js';
 import type { CommandHints } from '../render/command-hints.js';
-import { noMembersSeen } from '../rollout/members.js';
+import { emptyObservation } from '../rollout/members.js';
 import { findDatabaseProblems } from './cluster-settings.js';
 import { type CommandLine, definedHints } from './hints.js';
 import { requestProblems, toImageRequest } from './image-definition.js';
@@ -51,7 +51,7 @@ export interface DefinedCluster extends ClusterTarget {
  * Applies an environment's overrides to a definition (none if `environment` is null), and validates the result against its service.
  * @throws {CommandFailed} (1) with every mistake.
  */
-export async function definedCluster(
+export async function resolveDefinedCluster(
   invocation: DefinedInvocation,
   written: ClusterDefinition,
   environment: string | null,
@@ -73,7 +73,7 @@ export async function definedCluster(
  * Loads only a cluster's name, service and access options, for commands that use the definition recorded in the state bucket. The other
  * fields are placeholders.
  */
-export function locatedCluster(
+export function locateCluster(
   invocation: DefinedInvocation,
   written: ClusterDefinition,
   environment: string,
@@ -131,7 +131,7 @@ async function requireServiceImages(
       { key: 'service.name', message: 'has no image recipe, so its clusters can only be adopted' },
     ]);
   const images = await entry.images();
-  const { traits } = (await entry.load()).rules(noMembersSeen, service.version);
+  const { traits } = (await entry.load()).rules(emptyObservation, service.version);
   const size = hasLeader(traits) ? quorumSizeProblem(definition.nodes) : null;
   const problems = [
     ...(size === null ? [] : [{ key: 'nodes', message: size }]),

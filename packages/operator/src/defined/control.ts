@@ -1,6 +1,6 @@
 import type { RunPurpose } from '@moult/aws/internal';
 import type { ExitCode } from '@moult/service';
-import { currentRun, runUnderWay } from '../operations/current-run.js';
+import { observeCurrentRun, runUnderWay } from '../operations/current-run.js';
 import { purposeByIntent } from '../operations/unfinished.js';
 import { control } from '../provisioned/commands/control.js';
 import { type ClusterSession, recordsOf } from '../provisioned/session/cluster-session.js';
@@ -26,7 +26,7 @@ export async function controlDefined(
 ): Promise<ExitCode> {
   const controlled = await controlSettings(session, request);
   if (controlled !== null) return controlled;
-  const run = runUnderWay(await currentRun(recordsOf(session)));
+  const run = runUnderWay(await observeCurrentRun(recordsOf(session)));
   const code = await control(session, request, { format, onResized: recordSize });
   const disruption = run === null ? null : settingsAfter[run.purpose ?? purposeByIntent[run.intent]];
   return request.kind === 'resume' && disruption !== null

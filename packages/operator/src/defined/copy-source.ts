@@ -14,7 +14,7 @@ import {
   type ClusterSession,
   recordsOf,
 } from '../provisioned/session/cluster-session.js';
-import { imageFacts } from '../report/image-facts.js';
+import { describeImageFacts } from '../report/image-facts.js';
 import type { DefinedCluster } from './context.js';
 import { toDeployment } from './defined-release.js';
 import { type Deployed, readStoredSource, settledDeployment } from './deployment-record.js';
@@ -48,7 +48,7 @@ export async function readCopySource(cluster: DefinedCluster, session: ClusterSe
   const backup = (await backupsOf(session).list()).complete.at(-1);
   if (backup === undefined) {
     const because = `${clusterLabel(config)} has no backup to rehearse on.`;
-    throw CommandFailed.of('backup-not-found', 4, because, session.typed.other('backup'));
+    throw CommandFailed.of('backup-not-found', 4, because, session.hints.other('backup'));
   }
   const wanted = await resolveWantedDeployment(cluster, session);
   const { record, releases, dataReleases, exists } = await readRunning(session);
@@ -76,12 +76,12 @@ export async function readCopySource(cluster: DefinedCluster, session: ClusterSe
 }
 
 async function readImageFacts(
-  { clients, release: { service }, typed }: ClusterSession,
+  { clients, release: { service }, hints }: ClusterSession,
   { definition, imageId: id }: Deployed,
 ): Promise<{ readonly serviceVersion: string; readonly facts: ImageFacts }> {
   const release = toDeployment(definition, service, definition.name);
-  const { serviceVersion } = await chooseImage(clients.ec2Reads, release, id, typed);
-  const facts = await imageFacts(clients.ec2Reads, id);
+  const { serviceVersion } = await chooseImage(clients.ec2Reads, release, id, hints);
+  const facts = await describeImageFacts(clients.ec2Reads, id);
   return { serviceVersion, facts: facts ?? { id, ...release.image, digest: null, base: null, sources: [] } };
 }
 

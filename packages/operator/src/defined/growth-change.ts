@@ -28,7 +28,7 @@ export function createGrowthChange({
   readBasis,
 }: Growing): Change {
   const { sizeGiB } = wanted.definition.volume;
-  const { say, typed, frontend } = given;
+  const { say, hints, frontend } = given;
   return {
     cluster,
     say,
@@ -56,7 +56,7 @@ export function createGrowthChange({
       reportOutcome(session, {
         lines: [`The data volumes have at least ${String(sizeGiB)} GiB. The run is still unfinished.`],
         reasons: ['under-way'],
-        next: typed.other('resume', reasonPlaceholder),
+        next: hints.other('resume', reasonPlaceholder),
       });
       return 3;
     },

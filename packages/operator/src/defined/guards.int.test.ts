@@ -11,7 +11,7 @@ import { description, instances } from '../testing/test-session.js';
 import { readDeployment, releaseName, writeDeployment } from './deployment-record.js';
 import { applyChange } from './plan-and-apply.js';
 import { prepareSession } from './prepare-session.js';
-import { provisionedChange } from './provisioned-change.js';
+import { readProvisionedChange } from './provisioned-change.js';
 import { repairDefined, rollBackDefined } from './recover.js';
 import { loadRecordedSession } from './sessions.js';
 
@@ -57,7 +57,7 @@ function scene(answers = {}) {
 
 test('apply records the definition, and then applies Terraform', async () => {
   const { cluster, session, records, commands } = scene();
-  await applyChange(await provisionedChange(cluster, session), { confirm: () => Promise.resolve(true) });
+  await applyChange(await readProvisionedChange(cluster, session), { confirm: () => Promise.resolve(true) });
   expect(commands()).toContain('apply');
   expect(await readDeployment(records)).toMatchObject({ current: { definition: newer, imageId } });
 });
@@ -68,9 +68,11 @@ test('a state that changes after the plan stops apply under the lease', async ()
     store.objects.set(stateKey, `${store.objects.get(stateKey) ?? ''} `);
     return Promise.resolve(true);
   };
-  await expect(applyChange(await provisionedChange(cluster, session), { confirm })).rejects.toMatchObject({
-    reasons: ['stale-plan'],
-  });
+  await expect(applyChange(await readProvisionedChange(cluster, session), { confirm })).rejects.toMatchObject(
+    {
+      reasons: ['stale-plan'],
+    },
+  );
   expect(commands()).not.toContain('apply');
   expect(await readDeployment(records)).toBeNull();
 });
@@ -83,7 +85,7 @@ test('an upgrade of running instances needs its rehearsal', async () => {
   });
   await writeDeployment(records, { version: 1, current, previous: null, direction: 'forward' });
   await expect(
-    applyChange(await provisionedChange(cluster, session), { confirm: () => Promise.resolve(true) }),
+    applyChange(await readProvisionedChange(cluster, session), { confirm: () => Promise.resolve(true) }),
   ).rejects.toMatchObject({
     reasons: ['not-rehearsed'],
   });
@@ -91,7 +93,7 @@ test('an upgrade of running instances needs its rehearsal', async () => {
 
 test('an unpinned definition is never applied with the newest image', async () => {
   const { cluster, session } = scene();
-  await expect(provisionedChange({ ...cluster, pinned: null }, session)).rejects.toMatchObject({
+  await expect(readProvisionedChange({ ...cluster, pinned: null }, session)).rejects.toMatchObject({
     reasons: ['image-not-found'],
   });
 });
@@ -196,7 +198,7 @@ test('a service with finalization does not change its version on kept data', asy
   const current = { definition: older, imageId };
   await writeDeployment(records, { version: 1, current, previous: null, direction: 'forward' });
   const finalization = { pending: () => null, apply: () => Promise.reject(new Error('not used')) };
-  const change = await provisionedChange({ ...cluster, service: { ...consul, finalization } }, session);
+  const change = await readProvisionedChange({ ...cluster, service: { ...consul, finalization } }, session);
   await expect(applyChange(change, { confirm: () => Promise.resolve(true) })).rejects.toMatchObject({
     reasons: ['setting-refused'],
   });

@@ -8,7 +8,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { defineCluster } from '../config/define-cluster.js';
 import { resolveCluster } from '../definition/resolve.js';
 import { imageIdentity, type ResolvedCluster, type ResolvedImage } from '../definition/resolved.js';
-import { imageDefinition } from './image-definition.js';
+import { buildImageDefinition } from './image-definition.js';
 
 const url = 'https://kv.example/kv-1.2.3.zip';
 const shipped = { sha256: 'a'.repeat(64), accordingTo: 'the recipe' };
@@ -53,7 +53,7 @@ async function compose(
   const { definition } = await resolveCluster(written, null, folder);
   const cluster = { ...definition, image: { ...definition.image, ...image } };
   const source = { definition: cluster, contents: new Map([[sha256, script]]) };
-  return { ...(await imageDefinition(source, images, { folder, substitute })), cluster };
+  return { ...(await buildImageDefinition(source, images, { folder, substitute })), cluster };
 }
 
 test("the team's scripts and tests come from memory, with Unix line endings, after those of the recipe", async () => {

@@ -53,7 +53,7 @@ export function requestProblems(images: ServiceImages, request: ServiceImageRequ
  * one cannot be downloaded.
  * @throws {CommandFailed} (1) if the recipe refuses the definition, or a user's file would replace one of the recipe.
  */
-export async function imageDefinition(
+export async function buildImageDefinition(
   source: ClusterSource,
   images: ServiceImages,
   options: { readonly folder: string; readonly substitute: boolean },

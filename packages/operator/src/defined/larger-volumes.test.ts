@@ -13,7 +13,7 @@ import type { DefinedCluster } from './context.js';
 import { releaseName, writeDeployment } from './deployment-record.js';
 import { definedHints } from './hints.js';
 import { applyChange } from './plan-and-apply.js';
-import { provisionedChange } from './provisioned-change.js';
+import { readProvisionedChange } from './provisioned-change.js';
 
 const { imageId, region } = description;
 const account = '111111111111';
@@ -60,7 +60,7 @@ test('apply with a larger volume.sizeGiB grows the file systems, although they a
     hints: definedHints(invocation, { cluster: 'consul', environment: 'prod' }),
     home: terraform.folder,
   };
-  const change = await provisionedChange(cluster, session);
+  const change = await readProvisionedChange(cluster, session);
   expect(await applyChange(change, { confirm: () => Promise.resolve(true) })).toBe(0);
   expect([...nodes.sizes.values()]).toEqual([16, 16, 16]);
 });

@@ -59,12 +59,12 @@ export function readMissingReleaseProtections(
   session: ClusterSession,
   running: Running,
 ): Promise<readonly string[]> {
-  const { release, typed } = session;
+  const { release, hints } = session;
   const protections = [
     ...listImageProtections([denyRolePath, updatesRecord]),
     ...listServiceProtections(release.service, session),
   ];
-  const commands = [typed.build?.(release.image) ?? [], typed.other('upgrade')].flat();
+  const commands = [hints.build?.(release.image) ?? [], hints.other('upgrade')].flat();
   const remedy = `rebuild the image and upgrade to it, which replaces every node: ${commands.join(' && ')}`;
   return describeMissing(session, running, protections, remedy);
 }

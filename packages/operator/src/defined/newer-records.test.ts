@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { type AdoptedCluster, readAdopted } from '../adopted/cluster/record.js';
 import { readRootHistory, writeRootHistory } from '../adopted/cluster/root-history.js';
 import { withSavedRoute } from '../adopted/cluster/saved-route.js';
-import { storedVerdict } from '../adopted/image-verdicts.js';
+import { readStoredVerdict } from '../adopted/image-verdicts.js';
 import { suspendGroups } from '../adopted/suspended-groups.js';
 import { differences } from '../definition/differences.js';
 import { lockFileName, readLockFile, writeLockFile } from '../definition/lock-file.js';
@@ -62,7 +62,7 @@ test.each<[string, (bucket: Bucket) => Promise<unknown>]>([
 
 test.each<[string, (bucket: Bucket) => Promise<unknown>]>([
   ['terraform.json', ({ s3, place }) => readOwner(s3, place)],
-  ['images/ami-1.json', ({ account }) => storedVerdict(account, cluster, 'ami-1')],
+  ['images/ami-1.json', ({ account }) => readStoredVerdict(account, cluster, 'ami-1')],
   ['roots.json', ({ account }) => writeRootHistory(account, 'kv', { version: 1, roots: [] })],
 ])('only a damaged %s may be replaced, and not a later version', async (name, use) => {
   await expect(use(createBucket(name, { version: 2 }))).rejects.toMatchObject(newerFormat);

@@ -5,18 +5,18 @@ import type { PinnedImage } from '../definition/lock-file.js';
 export const copyOfTag = 'moult:copy-of';
 
 /** The id of a pinned image in an account and region: its own, or that of its oldest copy. Null if it was not copied there. */
-export async function localImageId(
+export async function findLocalImageId(
   ec2: EC2Client,
   pinned: PinnedImage,
   place: { readonly account: string | undefined; readonly region: string },
 ): Promise<string | null> {
   if (pinned.account === place.account && pinned.region === place.region) return pinned.imageId;
-  const [oldest] = await copiesOf(ec2, pinned, 'available');
+  const [oldest] = await listImageCopies(ec2, pinned, 'available');
   return oldest?.ImageId ?? null;
 }
 
 /** The copies of a pinned image that the account owns in the client's region, oldest first. */
-export async function copiesOf(
+export async function listImageCopies(
   ec2: EC2Client,
   pinned: PinnedImage,
   state: 'available' | 'pending',

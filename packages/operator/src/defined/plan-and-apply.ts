@@ -12,7 +12,7 @@ import {
 } from '../rollout/backup-choice.js';
 import type { Confirm } from '../rollout/confirm-write-loss.js';
 import type { DefinedCluster } from './context.js';
-import { type RehearsalStatus, rehearsalStatus, type unknownStart } from './rehearsal-gate.js';
+import { type RehearsalStatus, findRehearsalStatus, type unknownStart } from './rehearsal-gate.js';
 import { ignoreMovedSsh, type PlanBasis, readSavedPlan, refuseStalePlan, savePlan } from './saved-plan.js';
 
 /** The change from the definition that an environment runs to that of the working tree. Provisioned and adopted clusters implement it. */
@@ -145,7 +145,7 @@ function readRehearsalStatus(
   { upgrade, cluster: { service, home } }: Change,
   file: string | undefined,
 ): Promise<RehearsalStatus | null> {
-  return upgrade === null ? Promise.resolve(null) : rehearsalStatus(upgrade, { service, home, file });
+  return upgrade === null ? Promise.resolve(null) : findRehearsalStatus(upgrade, { service, home, file });
 }
 
 function sayStatus({ say, cluster }: Change, status: RehearsalStatus | null): void {

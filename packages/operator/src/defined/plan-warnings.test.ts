@@ -12,7 +12,7 @@ import { recordedSession } from '../testing/recorded-session.js';
 import type { DefinedCluster } from './context.js';
 import { readGuestScripts } from './guest-scripts.js';
 import { readPlanWarnings } from './plan-warnings.js';
-import { provisionedChange } from './provisioned-change.js';
+import { readProvisionedChange } from './provisioned-change.js';
 
 const images: ServiceImages = {
   defaultVersion: '3.6.1',
@@ -104,12 +104,12 @@ const openSession = () => fakeTerraform({ ...recordedSession().session, account:
 test('a key whose guest script the pinned image lacks is refused before any change', async () => {
   const cluster = define('3.6.1', { pointInTimeRecovery: { retentionDays: 1, baseBackupHours: 1 } });
   for (const older of [{}, { guestScripts: { '/usr/lib/moult/other': 'a' } }])
-    await expect(provisionedChange(await pin(cluster, older), openSession())).rejects.toMatchObject({
+    await expect(readProvisionedChange(await pin(cluster, older), openSession())).rejects.toMatchObject({
       reasons: ['image-incompatible'],
       next: expect.stringMatching(/build .*--refresh/) as string,
     });
   const current = await pin(cluster, { guestScripts: await readGuestScripts(cluster) });
-  await expect(provisionedChange(current, openSession())).resolves.toHaveProperty('apply');
+  await expect(readProvisionedChange(current, openSession())).resolves.toHaveProperty('apply');
 });
 
 test('plan begins with the warnings', async () => {
@@ -117,6 +117,6 @@ test('plan begins with the warnings', async () => {
   const say = (line: string): never => {
     throw new Error(line);
   };
-  const change = await provisionedChange(define('3.60.0'), { ...openSession(), say });
+  const change = await readProvisionedChange(define('3.60.0'), { ...openSession(), say });
   await expect(change.plan(() => undefined)).rejects.toThrow(/! .*has never run/);
 });

@@ -1,4 +1,4 @@
-import { clusterInstances } from '@moult/aws/internal';
+import { listClusterInstances } from '@moult/aws/internal';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { backUpBeforeChange } from '../backup/backup.js';
 import { warnOfOutdatedBackup } from '../backup/restorable-backups.js';
@@ -74,12 +74,15 @@ export function decideChange(
 }
 
 /** Reads the change from the definition that an environment runs to that of the working tree. Modifies nothing. */
-export async function provisionedChange(cluster: DefinedCluster, opened: ClusterSession): Promise<Change> {
+export async function readProvisionedChange(
+  cluster: DefinedCluster,
+  opened: ClusterSession,
+): Promise<Change> {
   const wanted = await resolveWantedDeployment(cluster, opened);
   requireGuestScripts(cluster);
   const [running, state] = await Promise.all([readRunning(opened), readCurrentStackState(opened)]);
   const basis = {
-    ...(await basisOf(cluster, opened, wanted, state)),
+    ...(await readPlanBasis(cluster, opened, wanted, state)),
     ...describeSshRule(state, running.record),
   };
   const { keyPair } = state?.description?.choices ?? opened.config;
@@ -89,7 +92,7 @@ export async function provisionedChange(cluster: DefinedCluster, opened: Cluster
   const managed = await readProvisioned(session, { request: { volumes: 'modified' } });
   const { stack } = managed;
   const readBasis = (leased: ClusterSession, now: StackState | null): Promise<PlanBasis> =>
-    basisOf(cluster, leased, wanted, now);
+    readPlanBasis(cluster, leased, wanted, now);
   const read = { cluster, session, managed, wanted, basis, readBasis };
   if (stack !== null && growsDuringRun(managed, running, wanted))
     return createGrowthChange({ ...read, stack });
@@ -217,7 +220,7 @@ async function sayWarnings(
   if (upgrade === unknownStart) say(cautionLine(takeOver));
 }
 
-async function basisOf(
+async function readPlanBasis(
   cluster: DefinedCluster,
   session: ClusterSession,
   wanted: Deployed,
@@ -225,7 +228,7 @@ async function basisOf(
 ): Promise<PlanBasis> {
   const { account = '', config, clients } = session;
   const id = clusterId(session);
-  const instances = await clusterInstances(clients.ec2Reads, id);
+  const instances = await listClusterInstances(clients.ec2Reads, id);
   return {
     cluster: [account, config.region, id.environment, id.cluster].join('/'),
     // The key pair is included in the digest, because it may come from an environment variable and changing it replaces every instance.
@@ -248,7 +251,7 @@ function continuesCreation({ last, context }: ProvisionedCluster): boolean {
 }
 
 function sayEdits({ cluster, session, wanted, running }: Upgrading, from: Deployed): void {
-  const { say, release, typed } = session;
+  const { say, release, hints } = session;
   const [before, after] = [from.definition, wanted.definition];
   const kept = running.releases.length === 0 ? release.service : null;
   const refused = refusedEdits(before, after, kept, cluster.images);
@@ -258,7 +261,7 @@ function sayEdits({ cluster, session, wanted, running }: Upgrading, from: Deploy
   if (after.authentication && !before.authentication)
     say(
       cautionLine(
-        `An existing cluster requires authentication only after: ${typed.other('access', 'enable')}`,
+        `An existing cluster requires authentication only after: ${hints.other('access', 'enable')}`,
       ),
     );
 }

@@ -9,7 +9,7 @@ import { description, instances } from '../testing/test-session.js';
 import { refusedEdits } from './change-notes.js';
 import { toDeployment } from './defined-release.js';
 import { releaseName, writeDeployment } from './deployment-record.js';
-import { provisionedChange } from './provisioned-change.js';
+import { readProvisionedChange } from './provisioned-change.js';
 
 function define(changes: object = {}) {
   const written = { name: 'books', service: { name: 'ledger', version: '1.0.0' }, environments: { dev: {} } };
@@ -49,7 +49,7 @@ test('a plan compares an edited copy with the shipped recipe', async () => {
   const image = { ...current.definition.image, recipe: { peerPorts: '7001' } };
   const copy = definedConsul({ ...current.definition, image }, '.');
   const images = { shippedRecipe: { peerPorts: '7001 7002' } } as never;
-  const change = await provisionedChange({ ...copy, images }, { ...session, account: '111111111111' });
+  const change = await readProvisionedChange({ ...copy, images }, { ...session, account: '111111111111' });
   await expect(change.plan(() => undefined)).rejects.toThrow('cannot lose 7002');
 });
 

@@ -36,7 +36,7 @@ export async function rollBackDefined(
   }
   if (previous.definition.nodes !== current.definition.nodes) {
     const because = 'The last change was a resize, which rollback never undoes: edit nodes, and apply that.';
-    throw CommandFailed.of('resize-refused', 4, because, opened.typed.other('plan'));
+    throw CommandFailed.of('resize-refused', 4, because, opened.hints.other('plan'));
   }
   const running = await withRunningKeyPair(cluster, opened);
   const session = await admitSession(
@@ -84,7 +84,7 @@ export async function repairDefined(cluster: DefinedCluster, opened: ClusterSess
   if (stack === null) throw noCluster(session);
   if (situation.kind === 'created' && situation.releases.length > 1) {
     const because = `The nodes run ${situation.releases.join(' and ')}. Finish the upgrade with apply, or undo it with rollback: both replace failed nodes first.`;
-    throw CommandFailed.of('other-release', 4, because, session.typed.other('rollback'));
+    throw CommandFailed.of('other-release', 4, because, session.hints.other('rollback'));
   }
   const beforeApply = async (leased: ClusterSession): Promise<void> => {
     const { current, previous } = record;
@@ -148,7 +148,7 @@ async function requireRecord(session: ClusterSession): Promise<DeploymentRecord>
   return record;
 }
 
-function noCluster({ config, typed }: ClusterSession): CommandFailed {
+function noCluster({ config, hints }: ClusterSession): CommandFailed {
   const because = `${clusterLabel(config)} does not exist, or was not created from a definition.`;
-  return CommandFailed.of('no-cluster', 4, because, typed.other('apply'));
+  return CommandFailed.of('no-cluster', 4, because, hints.other('apply'));
 }

@@ -6,7 +6,7 @@ import {
   rehearsalPath,
 } from '../definition/rehearsal-record.js';
 import { moultBuild } from '../program/moult-build.js';
-import { noMembersSeen } from '../rollout/members.js';
+import { emptyObservation } from '../rollout/members.js';
 
 /** Whether a change was rehearsed. */
 export type RehearsalStatus =
@@ -18,7 +18,7 @@ export const unknownStart = 'unknown-start';
 
 /** The digest of the description that a service was built from, if any. Pure. */
 export function findDescriptionDigest(service: Pick<ServiceDefinition, 'rules'>): string | undefined {
-  return service.rules(noMembersSeen, '').traits.descriptionDigest;
+  return service.rules(emptyObservation, '').traits.descriptionDigest;
 }
 
 /** The service of a change, and the place of its rehearsal record. */
@@ -32,7 +32,7 @@ interface RecordSearch {
  * Looks for the rehearsal record of a change: in `file`, or else below Moult's local folder `home`.
  * @throws {CommandFailed} (1) if `file` is not a rehearsal record.
  */
-export async function rehearsalStatus(
+export async function findRehearsalStatus(
   change: RehearsedChange | typeof unknownStart,
   { service, home, file }: RecordSearch,
 ): Promise<RehearsalStatus> {

@@ -19,7 +19,7 @@ import { recordHaltedRun, recordRun } from '../testing/stopped-run.js';
 import { description, instances } from '../testing/test-session.js';
 import { refusedEdits } from './change-notes.js';
 import { writeDeployment } from './deployment-record.js';
-import { provisionedChange } from './provisioned-change.js';
+import { readProvisionedChange } from './provisioned-change.js';
 import { rollBackDefined } from './recover.js';
 
 const added = description.nodes.slice(0, 2).map((node, at) => ({
@@ -76,7 +76,7 @@ async function open(stack: ClusterDescription, { removed = '', running = instanc
   const read = (definition = define(5), refusals: string[] = []) => {
     const cluster = definedConsul(definition, session.folder);
     const resize = { check: () => Promise.resolve(refusals) };
-    return provisionedChange(
+    return readProvisionedChange(
       { ...cluster, service: { ...cluster.service, resize: resize as never } },
       session,
     );

@@ -85,7 +85,7 @@ export async function readResizeChange(given: Resizing): Promise<Change> {
       if (lostSettings !== undefined && resize.to > resize.from) session.say(cautionLine(lostSettings));
       await warnOfOutdatedBackup(session, wanted.definition);
       if (!hasRun) return planCluster(await readProvisioned(session, { request }), answer);
-      reportOutcome(session, describeLastRun(last, session.typed, cluster.service.roleNames));
+      reportOutcome(session, describeLastRun(last, session.hints, cluster.service.roleNames));
       answer({ roll: last.progress.plan });
       return 2;
     },
@@ -156,11 +156,11 @@ async function refuseBeginning({ cluster, session, stack }: Resizing, { to }: St
   if (refusals.length > 0) throw CommandFailed.of('resize-refused', 4, refusals);
 }
 
-function createAbortRefusal({ typed }: ClusterSession): CommandFailed {
+function createAbortRefusal({ hints }: ClusterSession): CommandFailed {
   return CommandFailed.of(
     'resize-unfinished',
     4,
     'The abort of a resize is unfinished.',
-    typed.other('abort', reasonPlaceholder),
+    hints.other('abort', reasonPlaceholder),
   );
 }

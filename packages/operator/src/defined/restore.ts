@@ -5,7 +5,7 @@ import { assignCommand } from '../provisioned/session/admit-session.js';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 import type { DefinedCluster } from './context.js';
 import { applyChange } from './plan-and-apply.js';
-import { provisionedChange } from './provisioned-change.js';
+import { readProvisionedChange } from './provisioned-change.js';
 import { deployedSession, loadRecordedSession, resolveWantedDeployment } from './sessions.js';
 import { applyClusterSettings } from './settings-change.js';
 
@@ -23,7 +23,7 @@ export async function restoreDefined(
       session: deployedSession(cluster, target, { to, from: null }),
       // Skips the confirmation prompt of `apply`, because the user's confirmation of the restore covered creating the cluster.
       create: async () =>
-        applyChange(await provisionedChange(cluster, assignCommand(target, 'restore')), {
+        applyChange(await readProvisionedChange(cluster, assignCommand(target, 'restore')), {
           confirm: () => Promise.resolve(true),
         }),
     };

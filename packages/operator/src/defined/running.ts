@@ -1,8 +1,8 @@
-import { clusterInstances, parseVolumeUse, tagKeys, tagOf } from '@moult/aws/internal';
+import { listClusterInstances, parseVolumeUse, tagKeys, tagOf } from '@moult/aws/internal';
 import { CommandFailed } from '@moult/service';
 import type { ClusterSource } from '../definition/resolved.js';
 import { clusterId, type ClusterSession, recordsOf } from '../provisioned/session/cluster-session.js';
-import { initialisedVolumes } from '../provisioned/stack/initialised-volumes.js';
+import { listInitialisedVolumes } from '../provisioned/stack/initialised-volumes.js';
 import {
   type DeploymentRecord,
   readDeployment,
@@ -30,7 +30,7 @@ export interface Running {
 export async function readRunning(session: ClusterSession): Promise<Running> {
   const [record, instances] = await Promise.all([
     readDeployment(recordsOf(session)),
-    clusterInstances(session.clients.ec2Reads, clusterId(session)),
+    listClusterInstances(session.clients.ec2Reads, clusterId(session)),
   ]);
   const releases = instances.map(({ tags }) => tagOf(tags, tagKeys.release) ?? '');
   const templateVersions = instances.map(({ templateVersion }) => templateVersion);
@@ -43,7 +43,7 @@ export async function readRunning(session: ClusterSession): Promise<Running> {
 }
 
 async function readData(session: ClusterSession): Promise<Pick<Running, 'dataReleases' | 'exists'>> {
-  const volumes = (await initialisedVolumes(session)).filter(
+  const volumes = (await listInitialisedVolumes(session)).filter(
     ({ State }) => State !== 'deleting' && State !== 'deleted',
   );
   const uses = volumes.map(({ VolumeId = '', Tags }) =>
@@ -60,7 +60,7 @@ async function readData(session: ClusterSession): Promise<Pick<Running, 'dataRel
  * The definition that an environment runs, or that last wrote its kept data, with its files. Null if it does not exist.
  * @throws {CommandFailed} (4) if the cluster was not created from a definition.
  */
-export async function runningSource(session: ClusterSession): Promise<ClusterSource | null> {
+export async function readRunningSource(session: ClusterSession): Promise<ClusterSource | null> {
   const { record, releases, dataReleases, exists } = await readRunning(session);
   if (!exists) return null;
   if (record !== null)

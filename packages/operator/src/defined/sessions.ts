@@ -7,11 +7,11 @@ import {
   readCurrentStackState,
   recordsOf,
 } from '../provisioned/session/cluster-session.js';
-import { currentRun, runUnderWay } from '../operations/current-run.js';
+import { observeCurrentRun, runUnderWay } from '../operations/current-run.js';
 import { type DefinedCluster, definedConfig } from './context.js';
 import { toDeployment } from './defined-release.js';
 import { type Deployed, releaseName, settledDeployment } from './deployment-record.js';
-import { localImageId } from './pinned-image.js';
+import { findLocalImageId } from './pinned-image.js';
 import { readRunning } from './running.js';
 
 /**
@@ -24,7 +24,7 @@ export async function loadRecordedSession(
 ): Promise<ClusterSession> {
   const [{ record, releases, dataReleases }, last] = await Promise.all([
     readRunning(opened),
-    currentRun(recordsOf(opened)),
+    observeCurrentRun(recordsOf(opened)),
   ]);
   if (record === null) return opened;
   const { current, previous } = record;
@@ -101,7 +101,7 @@ export async function resolveWantedDeployment(
     throw missing(
       `${lockFileName} has no image for this definition of ${definition.name}. Build it, and commit the lock file.`,
     );
-  const imageId = await localImageId(clients.ec2Reads, pinned, { account, region: config.region });
+  const imageId = await findLocalImageId(clients.ec2Reads, pinned, { account, region: config.region });
   const variant = cluster.rehearsed?.variant;
   if (imageId !== null) return { definition, imageId, ...(variant === undefined ? {} : { variant }) };
   throw missing(

@@ -6,7 +6,7 @@ import * as hooks from '../checks/hook.js';
 import type { CheckOptions } from '../config/define-cluster.js';
 import { readSettingsChange, recordSettingsEvent } from '../operations/settings-record.js';
 import { recordsOf } from '../provisioned/session/cluster-session.js';
-import { journal } from '../rollout/journal.js';
+import { printJournal } from '../rollout/journal.js';
 import { SimulatedOperator } from '../testing/simulated-operator.js';
 import { createUpgradedCluster, runUntil } from '../testing/unfinished-operations.js';
 
@@ -122,7 +122,7 @@ test('hooks run around every restart, and the journal shows them', async () => {
     'run-end',
   ]);
   const [lines, { session }] = [new Array<string>(), operator.account];
-  await journal(session, recordsOf(session), { print: (line) => lines.push(line) });
+  await printJournal(session, recordsOf(session), { print: (line) => lines.push(line) });
   expect(lines).toContainEqual(expect.stringMatching(/step +kv-2 settings +restarting kv-2/));
   expect(lines.at(-1)).toMatch(/finished +cluster settings +done/);
 });

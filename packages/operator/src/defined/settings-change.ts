@@ -3,7 +3,7 @@ import { CommandFailed, type ExitCode } from '@moult/service';
 import { openSsh } from '../backup/cluster-state.js';
 import { configuredChecks } from '../checks/runner-checks.js';
 import { isPlainObject } from '../definition/settings.js';
-import { currentRun, runUnderWay } from '../operations/current-run.js';
+import { observeCurrentRun, runUnderWay } from '../operations/current-run.js';
 import { readSettingsChange, recordSettingsEvent, replaySettings } from '../operations/settings-record.js';
 import { admitCommand } from '../operations/with-operation.js';
 import { reportOutcome } from '../program/outcome.js';
@@ -55,13 +55,13 @@ async function continueChange(session: ClusterSession, disruption: Disruption): 
     .catch((error: unknown) => {
       if (error instanceof CommandFailed || error instanceof DOMException) throw error;
       const because = `clusterSettings are not applied. ${errorMessage(error)}`;
-      throw CommandFailed.of('member-unhealthy', 3, because, session.typed.other('status'));
+      throw CommandFailed.of('member-unhealthy', 3, because, session.hints.other('status'));
     });
   return reportEnd(session, end);
 }
 
 function reportEnd(session: ClusterSession, end: SettingsEnd): ExitCode {
-  const { typed } = session;
+  const { hints } = session;
   switch (end.kind) {
     case 'unchanged':
       return 0;
@@ -72,14 +72,14 @@ function reportEnd(session: ClusterSession, end: SettingsEnd): ExitCode {
       reportOutcome(session, {
         lines: [`paused: ${end.because}`],
         reasons: end.reasons,
-        next: typed.other('resume', reasonPlaceholder),
+        next: hints.other('resume', reasonPlaceholder),
       });
       return 3;
     case 'aborted': {
       const lines = [
         'aborted: a member that has not restarted takes the stored cluster settings at its next start.',
       ];
-      reportOutcome(session, { lines, reasons: ['aborted'], next: typed.other('plan') });
+      reportOutcome(session, { lines, reasons: ['aborted'], next: hints.other('plan') });
       return 3;
     }
   }
@@ -98,7 +98,7 @@ export async function controlSettings(
   const records = recordsOf(given);
   if (given.release.service.provisioning?.clusterSettings === undefined) return null;
   const change = replaySettings(await readSettingsChange(records));
-  if (change === null || runUnderWay(await currentRun(records)) !== null) return null;
+  if (change === null || runUnderWay(await observeCurrentRun(records)) !== null) return null;
   const session = assignCommand(given, kind);
   const { unfinished } = await admitCommand(session.operations);
   if (unfinished.some((one) => one.kind === 'resize')) return null;

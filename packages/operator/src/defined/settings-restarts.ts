@@ -216,7 +216,10 @@ function waitForStep(
   const isFatal = (error: unknown): boolean => error instanceof CommandFailed;
   return poll<Step>(
     async () => {
-      const seen = await observeUntilHealthy(opened.eyes, { cluster: stack.cluster, nodes: nodesOf(stack) });
+      const seen = await observeUntilHealthy(opened.observationPorts, {
+        cluster: stack.cluster,
+        nodes: nodesOf(stack),
+      });
       const healthy = seen.service.members.filter(
         ({ answer }) => answer.kind === 'answered' && answer.healthy,
       );

@@ -1,6 +1,6 @@
 import { consul } from '@moult/consul-probe/service';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
-import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedService } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection } from '@moult/service';
 import { expect, test } from 'vitest';
 import { observeUntilHealthy } from '../rollout/observe-until-healthy.js';
@@ -9,7 +9,7 @@ import type { UnitEvidence } from './unit-evidence.js';
 
 const damage = '[ERROR] agent: Error starting agent: error="Failed to start Raft: invalid database"';
 const noSpace = '[ERROR] failed to read WAL, cannot be repaired: no space left on device';
-const seen: ServiceSeen = {
+const seen: ObservedService = {
   members: [{ node: 'kv-1', at: 0, answer: { kind: 'silent', because: 'timeout' } }],
   guard: { kind: 'unread' },
   unsafe: [],
@@ -41,7 +41,7 @@ function createInspector(evidence: Partial<UnitEvidence> | Error, now = () => 0)
   return new MemberInspector(consul, connection);
 }
 
-const readProblem = ({ members }: ServiceSeen) => members[0]?.answer.problems?.[0];
+const readProblem = ({ members }: ObservedService) => members[0]?.answer.problems?.[0];
 
 test.each<[string, Partial<UnitEvidence> | Error, string | undefined]>([
   ['a unit that keeps failing', {}, 'damaged-data'],

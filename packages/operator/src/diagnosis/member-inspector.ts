@@ -1,4 +1,4 @@
-import type { MemberProblem, MemberSeen, ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { MemberProblem, ObservedMember, ObservedService } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection, ServiceDefinition, UnitDiagnostics } from '@moult/service';
 import { addSystemErrors, classifyEvidence, findUnfinishedStart } from './classify-evidence.js';
 import { readUnitEvidence } from './unit-evidence.js';
@@ -30,7 +30,7 @@ export class MemberInspector {
   }
 
   /** Inspects the unhealthy members among `nodes` now, and adds their problems. */
-  readonly inspect = async (seen: ServiceSeen, nodes: readonly string[]): Promise<ServiceSeen> => {
+  readonly inspect = async (seen: ObservedService, nodes: readonly string[]): Promise<ObservedService> => {
     const members = seen.members.map(async (member) =>
       isHealthy(member) || !nodes.includes(member.node)
         ? member
@@ -40,7 +40,7 @@ export class MemberInspector {
   };
 
   /** Adds the problems that are known so far. It inspects in the background, because a slow observation would count as stale. */
-  readonly addKnownProblems = (seen: ServiceSeen): ServiceSeen => {
+  readonly addKnownProblems = (seen: ObservedService): ObservedService => {
     const members = seen.members.map((member) => {
       if (!isHealthy(member)) return addProblems(member, this.#refresh(member.node).problems);
       this.#inspections.delete(member.node);
@@ -90,11 +90,11 @@ export async function readKnownSecrets(connection: ClusterConnection): Promise<r
   return [...(await connection.secrets()).values(), ...(operatorOnly?.values() ?? [])];
 }
 
-function isHealthy({ answer }: MemberSeen): boolean {
+function isHealthy({ answer }: ObservedMember): boolean {
   return answer.kind === 'answered' && answer.healthy;
 }
 
-function addProblems(member: MemberSeen, found: readonly MemberProblem[]): MemberSeen {
+function addProblems(member: ObservedMember, found: readonly MemberProblem[]): ObservedMember {
   const { answer } = member;
   const { problems = [] } = answer;
   // A recent start explains only a member of which the driver knows nothing.

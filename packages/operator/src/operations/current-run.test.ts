@@ -3,7 +3,14 @@ import { type Entry, type Journal, nothingYet, replay } from '@moult/rolling-upg
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
 import { MemoryObjects } from '../testing/memory-objects.js';
-import { currentRun, journalOf, onceBegun, runName, type RunSeen, runUnderWay } from './current-run.js';
+import {
+  observeCurrentRun,
+  journalOf,
+  onceBegun,
+  runName,
+  type ObservedRun,
+  runUnderWay,
+} from './current-run.js';
 
 const record = (run: string): RunRecord => ({
   run,
@@ -77,7 +84,7 @@ test('only the first entry of a journal moves the pointer', async () => {
 
 test('a pointer whose journal is empty never began, and a run that is not finished is under way', async () => {
   const pointer: CurrentRun = { record: record('run-a'), etag: 'x' };
-  const of = (entries: readonly Entry[]): RunSeen => ({
+  const of = (entries: readonly Entry[]): ObservedRun => ({
     pointer,
     entries,
     progress: replay(nothingYet, entries),
@@ -93,7 +100,7 @@ test('every read sees the newest entries, and fetches no entry twice', async () 
   store.objects.set(`${place.prefix}current.json`, JSON.stringify(record('run-a')));
   const first = await accepted();
   await journalOf(records, 'run-a').append(first);
-  expect((await currentRun(records)).entries).toEqual([first]);
+  expect((await observeCurrentRun(records)).entries).toEqual([first]);
   const second: Entry = {
     seq: 1,
     id: 'two',
@@ -104,7 +111,7 @@ test('every read sees the newest entries, and fetches no entry twice', async () 
   await journalOf(records, 'run-a').append(second);
   // Corrupts the first entry, so that the test fails if that entry is fetched again instead of taken from the cache.
   store.objects.set(`${place.prefix}journal/run-a/0000000000.json`, 'unreadable');
-  const { entries, progress } = await currentRun(records);
+  const { entries, progress } = await observeCurrentRun(records);
   expect(entries).toEqual([first, second]);
   expect(progress.runner).toMatchObject({ by: 'grace', epoch: 7 });
 });

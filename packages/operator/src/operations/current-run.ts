@@ -22,7 +22,7 @@ import type { CommandHints } from '../render/command-hints.js';
 import { openLease } from './lease.js';
 
 /** A cluster's current or last run. */
-export interface RunSeen {
+export interface ObservedRun {
   readonly pointer: CurrentRun;
   readonly entries: readonly Entry[];
   readonly progress: Progress;
@@ -42,14 +42,14 @@ export function journalOf({ s3, place }: RunRecords, run: string): S3Journal {
 }
 
 /** Reads a cluster's current or last run: the pointer to it and its journal. Throws an Error that names the object if either is damaged. */
-export async function currentRun(records: RunRecords): Promise<RunSeen> {
+export async function observeCurrentRun(records: RunRecords): Promise<ObservedRun> {
   const pointer = await pointerOf(records).read();
-  const entries = pointer.record === null ? [] : await entriesOf(records, pointer.record.run);
+  const entries = pointer.record === null ? [] : await readEntries(records, pointer.record.run);
   return { pointer, entries, progress: replay(nothingYet, entries) };
 }
 
 /** All entries of a run. Only those that this command has not read yet are fetched. */
-export async function entriesOf(records: RunRecords, run: string): Promise<readonly Entry[]> {
+export async function readEntries(records: RunRecords, run: string): Promise<readonly Entry[]> {
   const journal = cacheKey(records, run);
   const known = records.entries?.get(journal) ?? [];
   const all = [...known, ...(await journalOf(records, run).read(known.length))];
@@ -69,12 +69,15 @@ function cacheKey({ place }: RunRecords, run: string): string {
 }
 
 /** Returns the run that has begun and not finished, or null. A run with an empty journal counts as never begun. */
-export function runUnderWay({ pointer, progress }: Pick<RunSeen, 'pointer' | 'progress'>): RunRecord | null {
+export function runUnderWay({
+  pointer,
+  progress,
+}: Pick<ObservedRun, 'pointer' | 'progress'>): RunRecord | null {
   return progress.plan === null || progress.phase.kind === 'finished' ? null : pointer.record;
 }
 
 /** The unfinished run, and the plan in its journal. */
-export function runToResume({ pointer, progress }: Pick<RunSeen, 'pointer' | 'progress'>): {
+export function runToResume({ pointer, progress }: Pick<ObservedRun, 'pointer' | 'progress'>): {
   readonly run: string;
   readonly plan: Plan;
 } {
@@ -88,7 +91,7 @@ export function runToResume({ pointer, progress }: Pick<RunSeen, 'pointer' | 'pr
  * Whether the journal shows a run in progress whose process has exited. A process that was killed on another host counts as alive until its
  * lease expires.
  */
-export async function isRunnerGone(records: RunRecords, last: RunSeen): Promise<boolean> {
+export async function isRunnerGone(records: RunRecords, last: ObservedRun): Promise<boolean> {
   const { kind } = last.progress.phase;
   if (runUnderWay(last) === null || (kind !== 'running' && kind !== 'aborting')) return false;
   const holder = await openLease(records, Date.now).holder();
@@ -102,7 +105,7 @@ export function newRun(
   {
     after,
     ...record
-  }: Omit<RunRecord, 'by' | 'run' | 'since'> & { readonly after: Pick<RunSeen, 'pointer'> },
+  }: Omit<RunRecord, 'by' | 'run' | 'since'> & { readonly after: Pick<ObservedRun, 'pointer'> },
 ): { readonly run: string; readonly journal: Journal } {
   const run = runName(now(), randomBytes(2).toString('hex'));
   const next = { run, ...record, by: holder, since: now().toISOString() };

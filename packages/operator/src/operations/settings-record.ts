@@ -1,5 +1,5 @@
 import { S3SettingsJournal, type SettingsEntry } from '@moult/aws/internal';
-import { currentRun, type RunRecords } from './current-run.js';
+import { observeCurrentRun, type RunRecords } from './current-run.js';
 
 /** A change of cluster settings that has begun and not finished. */
 export interface SettingsChange {
@@ -77,7 +77,7 @@ export async function recordSettingsEvent(
   scope: 'alone' | 'of-change' = 'of-change',
 ): Promise<boolean> {
   const journal = new S3SettingsJournal(records.s3, records.place);
-  const run = (await currentRun(records)).pointer.record?.run ?? null;
+  const run = (await observeCurrentRun(records)).pointer.record?.run ?? null;
   for (let collisions = 0; collisions < maxCollisions; collisions += 1) {
     const history = await journal.read();
     if (scope !== 'alone' && event.kind !== 'begun' && selectUnfinished(history.entries).length === 0)

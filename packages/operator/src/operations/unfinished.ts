@@ -3,7 +3,13 @@ import type { Progress } from '@moult/rolling-upgrade/internal';
 import type { ServiceDefinition } from '@moult/service';
 import { memoize } from '../program/memoize.js';
 import { operationKinds } from './admit.js';
-import { currentRun, isRunnerGone, type RunRecords, type RunSeen, runUnderWay } from './current-run.js';
+import {
+  observeCurrentRun,
+  isRunnerGone,
+  type RunRecords,
+  type ObservedRun,
+  runUnderWay,
+} from './current-run.js';
 import { readFinalizations, unfinishedFinalization } from './finalization-record.js';
 import type { Operation, OperationOf, UnfinishedRun } from './operation.js';
 import { isCleanupRecorded } from './records.js';
@@ -30,7 +36,7 @@ export interface ReadOptions {
   /** The kinds to read. Default: all. */
   readonly kinds?: readonly Operation['kind'][];
   /** The last run, if the caller has just read it. */
-  readonly last?: RunSeen;
+  readonly last?: ObservedRun;
   /** Whether the caller holds the lease, so that no other process is executing a run. */
   readonly isLeased?: boolean;
 }
@@ -121,7 +127,7 @@ async function readRotation(reading: Reading): Promise<OperationOf<'rotation'> |
 }
 
 async function readRun(records: RunRecords, options: ReadOptions): Promise<UnfinishedRun | null> {
-  const last = options.last ?? (await currentRun(records));
+  const last = options.last ?? (await observeCurrentRun(records));
   const [record, { kind: phase }] = [runUnderWay(last), last.progress.phase];
   if (record === null || phase === 'finished') return null;
   const isStopped = phase === 'paused' || phase === 'halted' || options.isLeased === true;

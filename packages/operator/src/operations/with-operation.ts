@@ -5,7 +5,7 @@ import type { Interrupts } from '../program/interrupts.js';
 import { runnerClock } from '../program/runner-clock.js';
 import type { CommandHints } from '../render/command-hints.js';
 import { findBlocker, judgeCommand, listRelevantKinds } from './admit.js';
-import type { RunRecords, RunSeen } from './current-run.js';
+import type { RunRecords, ObservedRun } from './current-run.js';
 import { createRefusal } from './describe-operation.js';
 import { type LeaseName, openLease } from './lease.js';
 import type { Operation, OperationRequest } from './operation.js';
@@ -64,7 +64,15 @@ export function withOperation<Value>(
   const now = (): number => clock.now();
   const { again } = scope.hints;
   const title = lease === 'backup-lease.json' ? 'backup lease' : undefined;
-  const who = { holder, title, say, signal: interrupts.first, again, look: scope.hints.other('status'), now };
+  const who = {
+    holder,
+    title,
+    say,
+    signal: interrupts.first,
+    again,
+    statusCommand: scope.hints.other('status'),
+    now,
+  };
   return withLease(openLease(scope.records, now, lease), who, async (held) => {
     await admitCommand(scope, { isLeased: true });
     return work(held);
@@ -72,7 +80,7 @@ export function withOperation<Value>(
 }
 
 /** Wraps the engine's lease, so that a run too is admitted again once it holds the lease. A new run passes the last run that its plan saw, because its first write detects any later one. */
-export function guardLease(scope: OperationScope, lease: Lease, last?: RunSeen): Lease {
+export function guardLease(scope: OperationScope, lease: Lease, last?: ObservedRun): Lease {
   return {
     acquire: async (holder, ms) => {
       const answer = await lease.acquire(holder, ms);

@@ -21,10 +21,10 @@ test.each([
   ['Yes\r', true],
   ['\r', false],
   ['never\r', false],
-])('the answer %j is understood', async (typed, answer) => {
+])('the answer %j is understood', async (input, answer) => {
   const at = terminal();
   const answered = confirmer(asked, at)('Destroy prod?');
-  at.input.write(typed);
+  at.input.write(input);
   expect(await answered).toBe(answer);
 });
 

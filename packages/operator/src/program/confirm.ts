@@ -39,12 +39,12 @@ export function confirmer(
         next,
       );
     }
-    return /^y(es)?$/i.test((await lineFrom(terminal, `${question} [y/N] `)).trim());
+    return /^y(es)?$/i.test((await promptForLine(terminal, `${question} [y/N] `)).trim());
   };
 }
 
 /** Prompts for one line. Rejects with an AbortError if interrupted. */
-export async function lineFrom(
+export async function promptForLine(
   { input, output, onCtrlC, signal }: Terminal,
   question: string,
 ): Promise<string> {

@@ -1,4 +1,4 @@
-import { oncePerWish, onStopSignals } from '@moult/aws/internal';
+import { deduplicateStopSignals, onStopSignals } from '@moult/aws/internal';
 import type { StopSignal } from '@moult/rolling-upgrade/internal';
 
 /** The operator's stop requests: the first stops at the next safe point, the second immediately. */
@@ -54,7 +54,7 @@ export function createInterrupts(
   const second = new AbortController();
   const points: string[] = [];
   const point = (): string => points.at(-1) ?? 'at the next safe point';
-  const wished = (): void => {
+  const onStopRequest = (): void => {
     if (second.signal.aborted) {
       say('already stopping: calls in progress finish, and no new ones start.');
     } else if (first.signal.aborted) {
@@ -66,7 +66,7 @@ export function createInterrupts(
     }
   };
   return {
-    heard: oncePerWish(wished, now),
+    heard: deduplicateStopSignals(onStopRequest, now),
     wish: () => (second.signal.aborted ? 'now' : first.signal.aborted ? 'safe-point' : 'none'),
     first: first.signal,
     second: second.signal,

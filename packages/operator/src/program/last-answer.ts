@@ -4,10 +4,10 @@ import { DeadlinePassed, poll, type PollOptions } from '@moult/aws/internal';
  * Polls until a result is sufficient. At the deadline, returns the last result or throws the last error. An error for which `isFatal` is true ends the
  * polling; by default every error does.
  */
-export async function lastAnswer<Value>(
+export async function pollForLastAnswer<Value>(
   ask: () => Promise<Value>,
   isEnough: (value: Value) => boolean,
-  { isFatal = () => true, ...patience }: PollOptions,
+  { isFatal = () => true, ...polling }: PollOptions,
 ): Promise<Value> {
   const last: { answer?: { readonly value: Value } } = {};
   try {
@@ -18,7 +18,7 @@ export async function lastAnswer<Value>(
         last.answer = { value };
         return isEnough(value) ? { kind: 'done', value } : { kind: 'not-yet', because: 'not enough' };
       },
-      { ...patience, isFatal },
+      { ...polling, isFatal },
     );
   } catch (error) {
     if (!(error instanceof DeadlinePassed)) throw error;

@@ -1,12 +1,12 @@
-import { type AgentSeen, formatNames, type ServiceSeen } from '@moult/rolling-upgrade/internal';
+import { type ObservedAgent, formatNames, type ObservedService } from '@moult/rolling-upgrade/internal';
 
 /** The field of `status --json` and `plan --json` about client agents. It is absent if the service has none, or no member answers. */
 export interface AgentStatus {
-  readonly agents?: readonly AgentSeen[];
+  readonly agents?: readonly ObservedAgent[];
 }
 
 /** The agents of an observation, by name. Pure. */
-export function summariseAgents({ agents }: ServiceSeen): AgentStatus {
+export function summariseAgents({ agents }: ObservedService): AgentStatus {
   return agents === undefined
     ? {}
     : { agents: agents.toSorted((one, other) => compare(one.name, other.name)) };
@@ -27,7 +27,7 @@ export function formatAgents({ agents = [] }: AgentStatus, versions: readonly st
   return [`agents: ${[running, ...away].join(', ')}`, ...nameOldAgents(alive, versions)];
 }
 
-function nameOldAgents(agents: readonly AgentSeen[], versions: readonly string[]): readonly string[] {
+function nameOldAgents(agents: readonly ObservedAgent[], versions: readonly string[]): readonly string[] {
   const newest = versions.map(seriesOf).toSorted(compare).at(-1) ?? '';
   const old = agents.filter(({ version }) => version !== null && compare(seriesOf(version), newest) < 0);
   if (old.length === 0) return [];
@@ -37,7 +37,7 @@ function nameOldAgents(agents: readonly AgentSeen[], versions: readonly string[]
   ];
 }
 
-const nameVersion = ({ version }: AgentSeen): string => version ?? 'an unknown version';
+const nameVersion = ({ version }: ObservedAgent): string => version ?? 'an unknown version';
 
 const seriesOf = (version: string): string => version.split('.').slice(0, 2).join('.');
 

@@ -131,13 +131,13 @@ export function commandHints(
  */
 function formatBuildCommand(
   { name, version }: { readonly name: string; readonly version: string },
-  typed: { readonly release: string; readonly through: 'nx' | 'bin'; readonly said: HintOptions },
+  flags: { readonly release: string; readonly through: 'nx' | 'bin'; readonly said: HintOptions },
 ): string {
-  if (typed.through === 'nx') return `npx nx run ${name}-image-${version}:build`;
-  const { scope, starter = 'npx @moult/moult' } = typed.said;
+  if (flags.through === 'nx') return `npx nx run ${name}-image-${version}:build`;
+  const { scope, starter = 'npx @moult/moult' } = flags.said;
   if (scope !== '@moult/') return 'npx @moult/image-builder build FOLDER';
   const moult = starter.startsWith('npx ')
     ? starter
-    : packageCommand(typed.release, { MOULT_COMMAND: starter });
+    : packageCommand(flags.release, { MOULT_COMMAND: starter });
   return `${moult} image build ${name}/${version}`;
 }

@@ -1,8 +1,8 @@
-import type { MemberSeen, ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedMember, ObservedService } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
 import { leadershipLine, leadershipOf } from './leadership.js';
 
-const member = (node: string, term: number, leader: string | null): MemberSeen => ({
+const member = (node: string, term: number, leader: string | null): ObservedMember => ({
   node,
   at: 0,
   answer: {
@@ -17,8 +17,8 @@ const member = (node: string, term: number, leader: string | null): MemberSeen =
     digest: '',
   },
 });
-const silent: MemberSeen = { node: 'c', at: 0, answer: { kind: 'silent', because: 'gone' } };
-const seen = (...members: MemberSeen[]): ServiceSeen => ({
+const silent: ObservedMember = { node: 'c', at: 0, answer: { kind: 'silent', because: 'gone' } };
+const seen = (...members: ObservedMember[]): ObservedService => ({
   members,
   guard: { kind: 'not-needed' },
   unsafe: [],
@@ -36,7 +36,7 @@ test('a change is printed once, with the increase of the term', () => {
   expect(leadershipLine(after, after)).toBeNull();
 });
 
-const unhealthy = (node: string, leader: string | null): MemberSeen => {
+const unhealthy = (node: string, leader: string | null): ObservedMember => {
   const { answer } = member(node, 4, leader);
   return { node, at: 0, answer: answer.kind === 'answered' ? { ...answer, healthy: false } : answer };
 };

@@ -1,4 +1,4 @@
-import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedService } from '@moult/rolling-upgrade/internal';
 
 /** The leader, term and number of healthy voters, as shown during a rollout. */
 export interface Leadership {
@@ -15,7 +15,7 @@ export interface Leadership {
 }
 
 /** Summarizes the members' own reports. Pure. */
-export function leadershipOf({ members, groups }: ServiceSeen): Leadership {
+export function leadershipOf({ members, groups }: ObservedService): Leadership {
   const answers = members.flatMap(({ node, answer }) =>
     answer.kind === 'answered' ? [{ node, answer }] : [],
   );

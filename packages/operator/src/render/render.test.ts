@@ -5,7 +5,7 @@ import { describeRunEnd } from './describe-run-end.js';
 import { commandHints } from './command-hints.js';
 import { linesFor, nothingShown, type Shown } from './run-lines.js';
 
-const typed = commandHints('infra-v2', 'upgrade', 'nx');
+const hints = commandHints('infra-v2', 'upgrade', 'nx');
 
 function shownBy(events: readonly RunEvent[]): string[] {
   let shown: Shown = nothingShown;
@@ -27,11 +27,11 @@ async function upgrade(scenario: Scenario): Promise<{ events: RunEvent[]; end: R
 describe('the output of a run', () => {
   test('has a line per step, with its duration and evidence', async () => {
     const { events, end } = await upgrade(new Scenario({ seed: 7, nodes: 3 }));
-    const text = [...shownBy(events), ...describeRunEnd(end, typed, typed.other('rollback')).lines, ''].join(
+    const text = [...shownBy(events), ...describeRunEnd(end, hints, hints.other('rollback')).lines, ''].join(
       '\n',
     );
     await expect(text).toMatchFileSnapshot('__golden__/upgrade-of-three.transcript.txt');
-    expect(describeRunEnd(end, typed, typed.other('rollback')).exitCode).toBe(0);
+    expect(describeRunEnd(end, hints, hints.other('rollback')).exitCode).toBe(0);
   });
 
   test('omits the idle steps of a creation', async () => {
@@ -98,7 +98,7 @@ describe('the end of a run', () => {
   } as const;
 
   test('a halt shows the node, the step, the evidence, the safe state and the next command', () => {
-    expect(describeRunEnd({ kind: 'halted', halt }, typed, typed.other('rollback')).lines).toEqual([
+    expect(describeRunEnd({ kind: 'halted', halt }, hints, hints.other('rollback')).lines).toEqual([
       'halted at consul-2 prove: prove did not finish within 15 min',
       '  seen: voters: 2 of 3 are voters',
       '        voters = consul-1, consul-3',
@@ -118,7 +118,7 @@ describe('the end of a run', () => {
     const scenario = new Scenario({ seed: 2, nodes: 3 });
     scenario.world.service.sickImages.add('ami-2');
     const { end } = await upgrade(scenario);
-    const { lines, exitCode } = describeRunEnd(end, typed, typed.other('rollback'));
+    const { lines, exitCode } = describeRunEnd(end, hints, hints.other('rollback'));
     expect(exitCode).toBe(3);
     expect(lines.filter((line) => line.startsWith('next: '))).toEqual(['next: npx nx run infra-v2:rollback']);
     expect(lines.filter((line) => line.startsWith('also: '))).toEqual([
@@ -141,7 +141,7 @@ describe('the end of a run', () => {
     [{ kind: 'other-plan', hash: 'abc' }, 3],
     [{ kind: 'blind', because: 'S3 does not answer' }, 3],
   ])('%j ends with its own exit code and, unless all is done, a next step', (end, code) => {
-    const { exitCode, lines } = describeRunEnd(end, typed, typed.other('rollback'));
+    const { exitCode, lines } = describeRunEnd(end, hints, hints.other('rollback'));
     expect(exitCode).toBe(code);
     if (code !== 0) expect(lines.join('\n')).toContain('next: npx nx run infra-v2:');
   });
@@ -149,8 +149,8 @@ describe('the end of a run', () => {
   test('a lease that expired without a known successor does not rule out a takeover', () => {
     const [line = ''] = describeRunEnd(
       { kind: 'overtaken', by: 'nobody' },
-      typed,
-      typed.other('rollback'),
+      hints,
+      hints.other('rollback'),
     ).lines;
     expect(line).toBe(
       'the lease has expired, and another run may have taken over; this command has changed nothing since.',

@@ -12,7 +12,7 @@ import {
 } from '@moult/rolling-upgrade/internal';
 import { type CommandHints, reasonPlaceholder } from './command-hints.js';
 
-type Looked = Extract<RunEvent, { readonly kind: 'looked' }>;
+type ObservationEvent = Extract<RunEvent, { readonly kind: 'looked' }>;
 
 /** Timeouts are reported once they have kept a run waiting for this long (ms). A member that has just started may miss a few queries. */
 const timeoutsMs = 30_000;
@@ -49,7 +49,7 @@ export class RunNotices {
     return [...raised, `aborting the run: ${abort.because}`, describeAbortWait(abort)];
   }
 
-  #describeRaise({ raised }: Looked): readonly string[] {
+  #describeRaise({ raised }: ObservationEvent): readonly string[] {
     if (raised === undefined || !this.#isNew(`raised ${String(raised.memberMs)}`)) return [];
     this.#memberMs = raised.memberMs;
     this.#timingOut.clear();

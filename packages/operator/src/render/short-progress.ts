@@ -5,7 +5,7 @@ import {
   nodeOfSubject,
   type Plan,
   type RunEvent,
-  type ServiceSeen,
+  type ObservedService,
   spanText,
   type StepName,
 } from '@moult/rolling-upgrade/internal';
@@ -44,7 +44,7 @@ export class ShortProgress {
   readonly #unhealthy = new Set<string>();
   /** When each wait began, and when it is shown next. */
   readonly #waits = new Map<string, { readonly since: number; readonly due: number }>();
-  #members: ServiceSeen['members'] = [];
+  #members: ObservedService['members'] = [];
   #leader: string | null = null;
   #start: number | undefined;
   #now = 0;
@@ -115,7 +115,7 @@ export class ShortProgress {
     return answer?.kind === 'answered' ? `, version ${answer.version}` : '';
   }
 
-  #describeMembers(service: ServiceSeen): readonly string[] {
+  #describeMembers(service: ObservedService): readonly string[] {
     this.#members = service.members;
     const lines = service.members.flatMap(({ node, answer }) => {
       if (this.#out.has(node) || (answer.kind === 'answered' && answer.healthy)) {

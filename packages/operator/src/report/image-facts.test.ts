@@ -1,7 +1,7 @@
 import type { DescribeImagesCommand, EC2Client } from '@aws-sdk/client-ec2';
 import { tagList } from '@moult/image-builder/internal';
 import { expect, test } from 'vitest';
-import { imageFacts, sourceFacts } from './image-facts.js';
+import { describeImageFacts, sourceFacts } from './image-facts.js';
 
 const sha = 'a'.repeat(64);
 
@@ -31,5 +31,5 @@ test.each([
   const Tags = tagList({ 'moult:status': 'tested', 'moult:base': 'ami-base' });
   const send = ({ input }: DescribeImagesCommand) =>
     Promise.resolve({ Images: input.Filters?.[0]?.Values?.[0] === 'ami-base' ? found : [{ Tags }] });
-  expect(await imageFacts({ send } as unknown as EC2Client, 'ami-own')).toMatchObject({ base });
+  expect(await describeImageFacts({ send } as unknown as EC2Client, 'ami-own')).toMatchObject({ base });
 });

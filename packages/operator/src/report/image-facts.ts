@@ -3,7 +3,7 @@ import { listImages } from '@moult/image-builder/internal';
 import type { ImageFacts, SourceFacts } from '@moult/report/internal';
 
 /** Reads an image's facts from its tags; null if the id is not that of a Moult image. Rejects with EC2's error. */
-export async function imageFacts(ec2: EC2Client, imageId: string): Promise<ImageFacts | null> {
+export async function describeImageFacts(ec2: EC2Client, imageId: string): Promise<ImageFacts | null> {
   const [image] = await listImages(ec2, { imageId });
   if (image === undefined) return null;
   const { name, version, digest, sources, base } = image;

@@ -1,5 +1,5 @@
 import type { ImageFacts, RunReport, TerraformChange, TestWrites } from '@moult/report/internal';
-import type { NodesSeen } from './nodes-seen.js';
+import type { ObservedNodes } from './observed-nodes.js';
 import { loadReport } from './load-report.js';
 
 /** The state before a run, for its report. */
@@ -7,7 +7,7 @@ export interface RunBefore {
   readonly release: string | null;
   readonly image: ImageFacts | null;
   /** Null if the nodes were not observed. */
-  readonly nodes: NodesSeen | null;
+  readonly nodes: ObservedNodes | null;
   /** The changes that earlier commands of this run applied; null if they were not recorded. */
   readonly terraform: readonly TerraformChange[] | null;
   /** The image that each node ran. */
@@ -17,7 +17,7 @@ export interface RunBefore {
 }
 
 /** Reads the initial state from the report of an earlier part of the run; null if that report is missing or unreadable. */
-export async function writtenBefore(file: string): Promise<RunBefore | null> {
+export async function readEarlierInitialState(file: string): Promise<RunBefore | null> {
   const parsed = await loadReport(file).catch(() => null);
   return parsed?.kind === 'report' ? beforeIn(parsed.report) : null;
 }

@@ -2,7 +2,7 @@ import { parseReport, renderHtml } from '@moult/report';
 import { printReport } from '@moult/report/internal';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
-import { nodesPlanned, nodesSeen } from './nodes-seen.js';
+import { nodesPlanned, extractNodes } from './observed-nodes.js';
 import { runReport, type RunReportInput } from './run-report.js';
 import { beforeIn } from './run-before.js';
 
@@ -12,7 +12,7 @@ const to = { id: 'ami-2', name: 'kv', version: 'v2', digest: null, base: null, s
 async function upgraded(sick: 'sick' | 'good' = 'good'): Promise<RunReportInput> {
   const scenario = new Scenario({ seed: 7, nodes: 3 });
   const plan = await scenario.mustPlan('upgrade', '2');
-  const nodesBefore = nodesSeen(plan.nodes, await scenario.observe());
+  const nodesBefore = extractNodes(plan.nodes, await scenario.observe());
   if (sick === 'sick') scenario.world.service.sickImages.add('ami-2');
   await scenario.runOnce(plan);
   scenario.world.time.pass(5_000);
@@ -21,7 +21,7 @@ async function upgraded(sick: 'sick' | 'good' = 'good'): Promise<RunReportInput>
     plan,
     nodesBefore,
     entries: await scenario.world.journal.read(0),
-    nodesAfter: nodesSeen(plan.nodes, await scenario.observe()),
+    nodesAfter: extractNodes(plan.nodes, await scenario.observe()),
     releaseBefore: 'infra-v1',
     images: { from: null, to },
     terraform: [{ address: 'aws_launch_template.machine', action: 'update' }],
@@ -120,7 +120,7 @@ test('a node with the volume or address of another node fails the report', async
           ? holder(one.volume)
           : null) ?? volume.attachment,
   }));
-  const swapped = nodesSeen(nodes, { ...seen, cloud: { ...seen.cloud, volumes } });
+  const swapped = extractNodes(nodes, { ...seen, cloud: { ...seen.cloud, volumes } });
   expect(swapped.get(one.name)?.volume).toBe(two.volume);
   expect(swapped.get(two.name)?.volume).toBe(one.volume);
   const guests = seen.guests.map((guest) =>
@@ -128,5 +128,5 @@ test('a node with the volume or address of another node fails the report', async
       ? { ...guest, answer: { ...guest.answer, addresses: [two.address] } }
       : guest,
   );
-  expect(nodesSeen(nodes, { ...seen, guests }).get(one.name)?.address).toBe(two.address);
+  expect(extractNodes(nodes, { ...seen, guests }).get(one.name)?.address).toBe(two.address);
 });

@@ -1,7 +1,7 @@
 import { reportOf } from '@moult/report';
 import type { ReportParts, RunReport, TerraformChange } from '@moult/report/internal';
 import type { Entry, Plan } from '@moult/rolling-upgrade/internal';
-import { nodesPlanned, type NodesSeen } from './nodes-seen.js';
+import { nodesPlanned, type ObservedNodes } from './observed-nodes.js';
 
 /** How the command of a run ended: with an exit code or an error message. */
 export type CommandEnd =
@@ -15,9 +15,9 @@ export interface RunReportInput extends Pick<ReportParts, 'images' | 'environmen
   readonly entries: readonly Entry[];
   readonly releaseBefore: string | null;
   /** The nodes before the run; null if another process began the run and their state is unknown. */
-  readonly nodesBefore: NodesSeen | null;
+  readonly nodesBefore: ObservedNodes | null;
   /** The nodes after the run; null if the cluster could not be observed. */
-  readonly nodesAfter: NodesSeen | null;
+  readonly nodesAfter: ObservedNodes | null;
   /** The changes of the applied Terraform plans; null if they were not recorded. */
   readonly terraform: readonly TerraformChange[] | null;
   readonly ended: CommandEnd;

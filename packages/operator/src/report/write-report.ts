@@ -21,9 +21,9 @@ import {
   replay,
 } from '@moult/rolling-upgrade/internal';
 import { withAppliedChanges } from './applied-changes.js';
-import { imageFacts } from './image-facts.js';
-import { imagesSeen, nodesSeen } from './nodes-seen.js';
-import { type RunBefore, writtenBefore } from './run-before.js';
+import { describeImageFacts } from './image-facts.js';
+import { extractImages, extractNodes } from './observed-nodes.js';
+import { type RunBefore, readEarlierInitialState } from './run-before.js';
 import { type CommandEnd, runReport } from './run-report.js';
 
 /** The part of a report that depends on the kind of cluster. */
@@ -66,7 +66,7 @@ export async function writeReport(
   const folder = join(source.folder, 'reports', run.run);
   const [file, page] = [join(folder, 'report.json'), join(folder, 'report.html')];
   try {
-    const earlier = run.before === null ? await writtenBefore(file) : null;
+    const earlier = run.before === null ? await readEarlierInitialState(file) : null;
     const report = await buildReport(source, run, earlier ?? (await readRunBefore(source, run)));
     await mkdir(folder, { recursive: true });
     await writeFile(file, printReport(report));
@@ -84,7 +84,7 @@ async function readRunBefore(source: ReportSource, run: ReportedRun): Promise<Ru
   const images =
     seen === null
       ? new Map(plan.moves.map(({ node, was }) => [node, was?.image ?? null]))
-      : imagesSeen(plan.nodes, seen, plan.roots);
+      : extractImages(plan.nodes, seen, plan.roots);
   const id = chooseImageBefore(
     run,
     [...images.values()].filter((one) => one !== null),
@@ -93,7 +93,7 @@ async function readRunBefore(source: ReportSource, run: ReportedRun): Promise<Ru
   return {
     release: id === null ? null : (named.find((one) => one?.imageId === id)?.release ?? id),
     image: id === null ? null : await describeImage(source.ec2, { id, name: id, version: '' }),
-    nodes: seen === null ? null : nodesSeen(plan.nodes, seen),
+    nodes: seen === null ? null : extractNodes(plan.nodes, seen),
     terraform: seen === null || wasAppliedEarlier(source, plan, seen) ? null : [],
     images,
     testWrites: [],
@@ -125,7 +125,7 @@ async function buildReport(
   const seen = after ?? (await source.observe().catch(() => null));
   const entries = await journal.read(0);
   const running =
-    seen === null ? null : imagesSeen(plan.nodes, seen, knownRoots(replay(nothingYet, entries)));
+    seen === null ? null : extractImages(plan.nodes, seen, knownRoots(replay(nothingYet, entries)));
   const images = plan.nodes.map(({ name: node }) => ({
     node,
     before: start.images.get(node) ?? null,
@@ -139,7 +139,7 @@ async function buildReport(
     nodesBefore: start.nodes,
     releaseBefore: start.release,
     terraform: start.terraform === null ? null : withAppliedChanges(start.terraform, source.applied),
-    nodesAfter: seen === null ? null : nodesSeen(plan.nodes, seen),
+    nodesAfter: seen === null ? null : extractNodes(plan.nodes, seen),
     images: { from: start.image, to: await describeImage(source.ec2, plan.image) },
     environment: await source.environment(),
   });
@@ -151,5 +151,5 @@ async function describeImage(
   ec2: EC2Client,
   { id, name, version }: Pick<ImageFacts, 'id' | 'name' | 'version'>,
 ): Promise<ImageFacts> {
-  return (await imageFacts(ec2, id)) ?? { id, name, version, digest: null, base: null, sources: [] };
+  return (await describeImageFacts(ec2, id)) ?? { id, name, version, digest: null, base: null, sources: [] };
 }

@@ -68,10 +68,10 @@ test('a plan is refused if the downtime of a node is unknown, but not a rollback
 
 function addDowntime(operator: SimulatedOperator): SimulatedOperator {
   const { service } = operator.scenario.world;
-  const look = service.look.bind(service);
+  const observe = service.look.bind(service);
   const downtime = [{ name: 'logs', because: 'it has no replica' }];
   vi.spyOn(service, 'look').mockImplementation((nodes) => {
-    const seen = look(nodes);
+    const seen = observe(nodes);
     for (const { answer } of seen.members) Object.assign(answer, { downtime });
     return seen;
   });

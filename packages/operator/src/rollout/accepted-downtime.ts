@@ -1,4 +1,4 @@
-import { describeDowntime, type Downtime, type ServiceSeen } from '@moult/rolling-upgrade/internal';
+import { describeDowntime, type Downtime, type ObservedService } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import type { RolloutRequest } from './managed-cluster.js';
 
@@ -32,7 +32,7 @@ export function refuseDowntime(items: readonly Downtime[], accepted: readonly st
  * @throws {CommandFailed} (4) if the downtime of one of the `stopped` nodes is unknown.
  */
 export function refuseUnknownDowntime(
-  { members }: Pick<ServiceSeen, 'members'>,
+  { members }: Pick<ObservedService, 'members'>,
   stopped: readonly string[],
   intent: RolloutRequest['intent'],
 ): void {

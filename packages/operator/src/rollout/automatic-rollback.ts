@@ -1,6 +1,6 @@
 import type { RunEnd } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type ExitCode } from '@moult/service';
-import { currentRun } from '../operations/current-run.js';
+import { observeCurrentRun } from '../operations/current-run.js';
 import { reportOutcome } from '../program/outcome.js';
 import type { ManagedCluster } from './managed-cluster.js';
 
@@ -18,7 +18,7 @@ export async function rollBackAutomatically(
   if (cluster.rollBack === undefined) return null;
   // Safety rule: a run that does not change the image, such as a change of instance type, is not rolled back automatically. A rollback
   // would either complete this run or undo the previous upgrade.
-  if ((await currentRun(records)).pointer.record?.keepsImage === true) {
+  if ((await observeCurrentRun(records)).pointer.record?.keepsImage === true) {
     runner.say('no automatic rollback: this run does not change the image');
     return null;
   }
@@ -27,7 +27,7 @@ export async function rollBackAutomatically(
     const code = await cluster.rollBack();
     if (code !== 0) return code;
   } catch (error) {
-    const { phase } = (await currentRun(records)).progress;
+    const { phase } = (await observeCurrentRun(records)).progress;
     if (!(error instanceof CommandFailed) || phase.kind !== 'paused') throw error;
     runner.say(`the automatic rollback was refused: ${error.message}`);
     return null;

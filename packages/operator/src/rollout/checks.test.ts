@@ -4,7 +4,7 @@ import { adoptedTarget } from '../adopted/adopted-target.js';
 import { adoptedScenario, managedOf } from '../testing/adopted-scenario.js';
 import { isRollbackDue, rollBackAutomatically } from './automatic-rollback.js';
 import { controlRun } from './control-run.js';
-import { currentRun } from '../operations/current-run.js';
+import { observeCurrentRun } from '../operations/current-run.js';
 import { assignCluster } from './admit-action.js';
 import type { ManagedCluster } from './managed-cluster.js';
 import { planCluster } from './plan.js';
@@ -80,7 +80,7 @@ test('an automatic rollback exits with 3, and a refused one leaves the run pause
   const attempt = (rollBack: () => Promise<ExitCode>) =>
     rollBackAutomatically({ ...managed, rollBack }, 'alarm');
   expect(await attempt(() => Promise.reject(CommandFailed.of('no-way-back', 4, 'No downgrade.')))).toBeNull();
-  expect((await currentRun(managed.records)).progress.phase.kind).toBe('paused');
+  expect((await observeCurrentRun(managed.records)).progress.phase.kind).toBe('paused');
   expect(await attempt(() => Promise.resolve(0))).toBe(3);
   expect(lines.at(-1)).toBe('reason: rolled-back');
 });

@@ -1,4 +1,4 @@
-import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedService } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
 import { adoptedTarget } from '../adopted/adopted-target.js';
 import { adoptedScenario, managedOf } from '../testing/adopted-scenario.js';
@@ -10,7 +10,7 @@ const hour = 3_600_000;
 const catchUp = { node: 'kv-2', setting: 'oplog window', windowMs: 2 * hour, remedy: 'Enlarge it' };
 
 /** An upgrade that is paused after its canary. A member can catch up after two hours. */
-async function paused(seen: Partial<ServiceSeen> = { catchUp }) {
+async function paused(seen: Partial<ObservedService> = { catchUp }) {
   const world = await adoptedScenario('');
   const session = { ...world.session, account: { ...world.session.account, checks: { approval: 'canary' } } };
   const target = adoptedTarget(session, world.scenario.release('2'));

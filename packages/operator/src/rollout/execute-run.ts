@@ -20,7 +20,7 @@ import { describeOtherRunner, RunNotices } from '../render/run-notices.js';
 import { ShortProgress } from '../render/short-progress.js';
 import { withInitialization } from './initialize-members.js';
 import type { Deployment, Runner } from './managed-cluster.js';
-import { noMembersSeen } from './members.js';
+import { emptyObservation } from './members.js';
 import { withMarkerProbe, withWriteProbe } from './write-probe.js';
 
 /** A run and its plan. */
@@ -41,7 +41,7 @@ export function rulesForRun(
   service: Pick<ServiceDefinition, 'rules'>,
   plan: Pick<Plan, 'service' | 'serviceVersion'>,
 ): ServiceRules {
-  return { ...service.rules(noMembersSeen, plan.serviceVersion), traits: plan.service };
+  return { ...service.rules(emptyObservation, plan.serviceVersion), traits: plan.service };
 }
 
 /** Executes a run until it ends or is stopped, and prints its progress. `onWrites` receives the result of the test writes. */

@@ -1,4 +1,4 @@
-import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedService } from '@moult/rolling-upgrade/internal';
 import type { Finalization, PendingFinalization } from '@moult/service';
 import { runUnderWay } from '../operations/current-run.js';
 import {
@@ -22,7 +22,7 @@ export type FinalizationStatus =
     };
 
 /** The versions that the responding members run. Pure. */
-export function runningVersions({ members }: ServiceSeen): readonly string[] {
+export function runningVersions({ members }: ObservedService): readonly string[] {
   return [...new Set(members.flatMap(({ answer }) => (answer.kind === 'answered' ? [answer.version] : [])))];
 }
 
@@ -54,7 +54,7 @@ export async function reportFinalization(
 export function sayPending(
   { say, hints }: Pick<ManagedCluster['runner'], 'hints' | 'say'>,
   finalization: Finalization,
-  seen: ServiceSeen,
+  seen: ObservedService,
 ): PendingFinalization | null {
   const pending = runningVersions(seen).length === 1 ? finalization.pending(seen) : null;
   if (pending === null) return null;

@@ -11,7 +11,7 @@ import { finalizeCluster } from './finalize.js';
 import type { ManagedCluster } from './managed-cluster.js';
 import { planCluster } from './plan.js';
 import { rollBackCluster } from './rollback.js';
-import { clusterStatus, type RunStatus } from './status.js';
+import { printClusterStatus, type RunStatus } from './status.js';
 import { upgradeCluster } from './upgrade.js';
 
 const yes = (): Promise<boolean> => Promise.resolve(true);
@@ -41,7 +41,7 @@ async function recordBegun(world: FinalizableCluster, version: string): Promise<
 
 async function statusOf(cluster: ManagedCluster): Promise<RunStatus['finalization']> {
   const answers: RunStatus[] = [];
-  await clusterStatus(cluster, (status) => answers.push(status));
+  await printClusterStatus(cluster, (status) => answers.push(status));
   return answers[0]?.finalization;
 }
 
@@ -225,7 +225,7 @@ test('an acknowledged change that the members do not report stays unfinished', a
 
 test('a service may ask for more time than the default', async () => {
   const world = await pending();
-  const { clock } = world.session.opened.look;
+  const { clock } = world.session.opened.observationPorts;
   const [end, carryOut] = [clock.now() + 400_000, world.service.onRequest];
   world.service.deadlineMs = 3_600_000;
   world.service.onRequest = (target) =>
@@ -235,7 +235,7 @@ test('a service may ask for more time than the default', async () => {
 
 test('each new stage of the work restarts the deadline', async () => {
   const world = await pending();
-  const { clock } = world.session.opened.look;
+  const { clock } = world.session.opened.observationPorts;
   const [began, carryOut] = [clock.now(), world.service.onRequest];
   world.service.onRequest = (target) => {
     const node = Math.floor((clock.now() - began) / 200_000);

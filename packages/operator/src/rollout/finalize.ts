@@ -4,7 +4,7 @@ import {
   errorMessage,
   listProblems,
   type Outcome,
-  type ServiceSeen,
+  type ObservedService,
 } from '@moult/rolling-upgrade/internal';
 import {
   CommandFailed,
@@ -16,7 +16,7 @@ import {
 import { cautionLine } from '../render/plan-lines.js';
 import { adoptedBackups, chooseBackup, warnInPrompt } from './backup-choice.js';
 import type { Confirm } from './confirm-write-loss.js';
-import { currentRun, type RunSeen } from '../operations/current-run.js';
+import { observeCurrentRun, type ObservedRun } from '../operations/current-run.js';
 import {
   describeUnfinished,
   readFinalizations,
@@ -48,7 +48,7 @@ interface Finalizing extends Pick<ManagedCluster, 'records' | 'runner'> {
 
 /** The state of a cluster that may be finalized. */
 interface Assessment {
-  readonly last: RunSeen;
+  readonly last: ObservedRun;
   /** The service version that every member runs. */
   readonly serviceVersion: string;
   readonly pending: PendingFinalization | null;
@@ -124,7 +124,7 @@ function changeLines({ serviceVersion, resumed, pending }: Assessment): readonly
 /** Reads the run and finalization history and observes the members, to decide whether the cluster can be finalized. Changes nothing. */
 async function assess(finalizing: Finalizing): Promise<Assessment> {
   const { records, runner, members, finalization } = finalizing;
-  const last = await currentRun(records);
+  const last = await observeCurrentRun(records);
   const begun = unfinishedFinalization(await readFinalizations(records));
   const seen = await members.observe();
   const [serviceVersion = ''] = runningVersions(seen);
@@ -152,7 +152,11 @@ async function assess(finalizing: Finalizing): Promise<Assessment> {
  * Lists the members that are unhealthy or run another version. Safety rule: a service may finalize without waiting for all members, which
  * would cut off one that runs another version.
  */
-function memberBlockers(seen: ServiceSeen, nodes: readonly string[], version: string): readonly Blocker[] {
+function memberBlockers(
+  seen: ObservedService,
+  nodes: readonly string[],
+  version: string,
+): readonly Blocker[] {
   return nodes.flatMap((node): readonly Blocker[] => {
     const answer = seen.members.find((member) => member.node === node)?.answer;
     const unhealthy = (what: string): Blocker[] => [
@@ -169,7 +173,7 @@ function memberBlockers(seen: ServiceSeen, nodes: readonly string[], version: st
   });
 }
 
-function unsafeSettings({ unsafe }: ServiceSeen): readonly Blocker[] {
+function unsafeSettings({ unsafe }: ObservedService): readonly Blocker[] {
   return unsafe.map(({ node, setting, value, because }) => ({
     reason: 'unsafe-setting',
     because: `${node}: ${setting} = ${value}: ${because}.`,

@@ -6,7 +6,7 @@ import type { Interrupts } from '../program/interrupts.js';
 import { printText } from '../program/say.js';
 import type { CommandHints } from '../render/command-hints.js';
 import { CommandFailed, type ExitCode } from '@moult/service';
-import { currentRun, journalOf, type RunRecords } from '../operations/current-run.js';
+import { observeCurrentRun, journalOf, type RunRecords } from '../operations/current-run.js';
 import { readFinalizations } from '../operations/finalization-record.js';
 
 /** The polling interval of `--follow` (ms). */
@@ -23,12 +23,12 @@ export interface JournalOptions {
 }
 
 /** Prints a run's journal. With `follow`, continues until the run finishes or the command is interrupted. */
-export async function journal(
-  { interrupts, typed }: { readonly interrupts: Interrupts; readonly typed: CommandHints },
+export async function printJournal(
+  { interrupts, hints }: { readonly interrupts: Interrupts; readonly hints: CommandHints },
   records: RunRecords,
   { run: named, follow, json, print: write = (line) => printText(`${line}\n`) }: JournalOptions,
 ): Promise<ExitCode> {
-  const run = await chooseRun(records, named, typed);
+  const run = await chooseRun(records, named, hints);
   const asText = json === true ? spelledOut : terminalLine;
   const print = (line: string): void => write(asText(line));
   const { first } = interrupts;
@@ -59,7 +59,7 @@ async function chooseRun(
   named: string | undefined,
   hints: CommandHints,
 ): Promise<string> {
-  const run = named ?? (await currentRun(records)).pointer.record?.run;
+  const run = named ?? (await observeCurrentRun(records)).pointer.record?.run;
   const { bucket, prefix } = records.place;
   const runs = await listRuns(records.s3, { bucket, prefix: `${prefix}journal/` });
   if (run !== undefined && runs.includes(run)) return run;

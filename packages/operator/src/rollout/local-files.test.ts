@@ -9,7 +9,7 @@ import { openAccountSession } from '../provisioned/session/open-session.js';
 import { MemoryObjects } from '../testing/memory-objects.js';
 import { stubAccount } from '../testing/stub-account.js';
 import { account, testSession } from '../testing/test-session.js';
-import { secretFiles } from '../tunnel/secret-files.js';
+import { writeSecretFiles } from '../tunnel/secret-files.js';
 import { keepOutOfGit } from './local-files.js';
 import { sayDetails, say, shortenOutput } from '../program/say.js';
 
@@ -118,6 +118,6 @@ test('the log of a short output, and the secrets of a tunnel, stay out of Git', 
   using _output = shortenOutput(log, { write: () => undefined }, join(clone, '.moult'));
   sayDetails(say, ['a detail'], ['a summary']);
   vi.stubEnv('TMPDIR', clone);
-  await using _files = await secretFiles(() => ({ token: 'secret' }));
+  await using _files = await writeSecretFiles(() => ({ token: 'secret' }));
   expect([existsSync(log), listUntracked()]).toEqual([true, '']);
 });

@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import { ignoreFolder } from '@moult/aws/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { shellWord } from '../render/shell-word.js';
-import { namesIn } from './local-snapshots.js';
+import { listFolder } from './local-snapshots.js';
 
 type Say = (line: string) => void;
 
@@ -37,7 +37,7 @@ export async function keepOutOfGit(say: Say, folder: string, inner?: string): Pr
 /** Lists the folders in `parent` that have this prefix, as `access issue` names them by default, and hold nothing but issued files. */
 export async function listCredentialFolders(parent: string, prefix: string): Promise<readonly string[]> {
   // A folder that this user cannot read is also closed to the user's Git.
-  const list = (folder: string): Promise<readonly string[]> => namesIn(folder).catch(() => []);
+  const list = (folder: string): Promise<readonly string[]> => listFolder(folder).catch(() => []);
   const folders: string[] = [];
   for (const name of (await list(parent)).filter((one) => one.startsWith(prefix))) {
     const files = (await list(join(parent, name))).filter((one) => !otherIssuedFiles.includes(one));
@@ -59,7 +59,7 @@ function sayTrackedFiles(say: Say, folder: string, files: readonly string[]): vo
 /** The tracked files below a folder, relative to it. Empty outside a repository, and without Git. */
 async function listTrackedFiles(folder: string): Promise<readonly string[]> {
   const isContent = (name: string): boolean => name !== '' && name !== '.gitignore';
-  if (!isInRepository(resolve(folder)) || !(await namesIn(folder)).some(isContent)) return [];
+  if (!isInRepository(resolve(folder)) || !(await listFolder(folder)).some(isContent)) return [];
   try {
     const options = { cwd: folder, timeout: gitDeadlineMs, maxBuffer: 16 * 1024 * 1024 };
     const { stdout } = await promisify(execFile)('git', ['ls-files', '-z'], options);

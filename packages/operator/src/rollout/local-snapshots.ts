@@ -38,7 +38,7 @@ export function snapshotsIn(clusterFolder: string): string {
 }
 
 /** The names in a folder. A missing folder is empty. */
-export function namesIn(folder: string): Promise<readonly string[]> {
+export function listFolder(folder: string): Promise<readonly string[]> {
   return readdir(folder).catch((error: unknown) => {
     const code = error instanceof Error && 'code' in error ? error.code : undefined;
     if (code === 'ENOENT' || code === 'ENOTDIR') return [];
@@ -50,7 +50,7 @@ export function namesIn(folder: string): Promise<readonly string[]> {
 export async function listLocalSnapshots(clusterFolder: string): Promise<readonly LocalSnapshot[]> {
   const folder = snapshotsIn(clusterFolder);
   const found: LocalSnapshot[] = [];
-  for (const file of await namesIn(folder)) {
+  for (const file of await listFolder(folder)) {
     const [, date, name, plan] = fileName.exec(file) ?? [];
     if (name === undefined || plan === undefined) continue;
     const path = join(folder, file);

@@ -11,7 +11,7 @@ import type {
   RunEnd,
   RunEvent,
   Selection,
-  ServiceSeen,
+  ObservedService,
 } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection, ExitCode, Finalization, KeyValueClient, MarkerWrites } from '@moult/service';
 import type { CheckSetup } from '../checks/runner-checks.js';
@@ -19,7 +19,7 @@ import type { Interrupts } from '../program/interrupts.js';
 import type { CommandHints } from '../render/command-hints.js';
 import type { RoleNames } from '../render/role-names.js';
 import type { ReportSource } from '../report/write-report.js';
-import type { RunRecords, RunSeen } from '../operations/current-run.js';
+import type { RunRecords, ObservedRun } from '../operations/current-run.js';
 import type { OperationCommand } from '../operations/operation.js';
 import type { OperationScope } from '../operations/with-operation.js';
 import type { CommandContext } from './next-action.js';
@@ -35,7 +35,7 @@ export interface ManagedCluster {
   readonly runner: Runner;
   readonly records: RunRecords;
   /** The current or last run. */
-  readonly last: RunSeen;
+  readonly last: ObservedRun;
   readonly situation: Situation;
   readonly context: CommandContext;
 
@@ -107,7 +107,7 @@ export interface Members {
   readonly connection: ClusterConnection;
   readonly clock: Clock;
   /** Observes every member. It tries again until each unhealthy one has failed `maxObservations` times. Default: a few times. */
-  observe(maxObservations?: number): Promise<ServiceSeen>;
+  observe(maxObservations?: number): Promise<ObservedService>;
   /** Reads the service version that a replacement node would run. Null for an adopted cluster, where Moult launches no instances. */
   deployedVersion(): Promise<string | null>;
 }
@@ -142,7 +142,7 @@ export interface Runner {
 export interface RolloutRequest {
   readonly intent: Intent;
   /** The last run when the plan was made. If another run begins meanwhile, the new one is refused. */
-  readonly last: RunSeen;
+  readonly last: ObservedRun;
   /** Additional warnings to include in the plan, which the journal records. */
   readonly cautions?: readonly string[];
   /** How often in a row a member must fail before it counts as unhealthy. Default: a few. */
@@ -199,7 +199,7 @@ export interface Target {
     seen: Observation,
   ): Promise<{ readonly sentences: readonly string[]; readonly next: string | undefined }>;
   /** The fields of a new run's record that a later rollback needs. Omit if the plan has everything. */
-  origin?(plan: Plan, last: RunSeen): Promise<Pick<RunRecord, 'from' | 'keepsImage'>>;
+  origin?(plan: Plan, last: ObservedRun): Promise<Pick<RunRecord, 'from' | 'keepsImage'>>;
   readonly deployment: Deployment;
 }
 
@@ -221,7 +221,7 @@ export interface Deployment {
   /** Plans again after a completed run. Returns the run's target and the Terraform changes that are still pending (null without Terraform). */
   recheck(plan: Plan): Promise<{ readonly target: Target; readonly pending: readonly string[] | null }>;
   /** Performs the final steps after a completed run, such as enabling authentication or pruning snapshots. */
-  finish(plan: Plan, last: RunSeen): Promise<void>;
+  finish(plan: Plan, last: ObservedRun): Promise<void>;
   /** Returns the repair that an observation calls for. Omit if Moult does not repair these nodes. */
   adviseRepair?(seen: Observation): Promise<RepairAdvice>;
   readonly report: ReportSource;

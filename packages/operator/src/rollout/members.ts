@@ -1,10 +1,10 @@
 import { tmpdir } from 'node:os';
 import type { ServiceDriver } from '@moult/rolling-upgrade';
-import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedService } from '@moult/rolling-upgrade/internal';
 import { type ClusterConnection, requireCapability, type ServiceDefinition } from '@moult/service';
 
 /** An observation of no members, for rules that are needed before any member responds. */
-export const noMembersSeen: ServiceSeen = { members: [], guard: { kind: 'unread' }, unsafe: [] };
+export const emptyObservation: ObservedService = { members: [], guard: { kind: 'unread' }, unsafe: [] };
 
 /** Observes a service's members outside a run. */
 export function observerOf(
@@ -15,7 +15,7 @@ export function observerOf(
   // A driver that only observes gets placeholder rules and a placeholder snapshot folder, because observing uses neither.
   return (
     service.observer?.(connection, acceptedRevivals) ??
-    service.driver({ connection, rules: service.rules(noMembersSeen, ''), snapshots: tmpdir() })
+    service.driver({ connection, rules: service.rules(emptyObservation, ''), snapshots: tmpdir() })
   );
 }
 

@@ -6,7 +6,7 @@ import { runnerOf, recordsOf } from '../provisioned/session/cluster-session.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
 import { createStackDeployment } from '../provisioned/rollout/stack-target.js';
 import { description } from '../testing/test-session.js';
-import { cacheEntry, currentRun, entriesOf, journalOf, newRun } from '../operations/current-run.js';
+import { cacheEntry, observeCurrentRun, readEntries, journalOf, newRun } from '../operations/current-run.js';
 import { assignCluster } from './admit-action.js';
 import { startRun } from './run-rollout.js';
 
@@ -18,7 +18,7 @@ test('only the first of two runs that were planned from the same state begins', 
     const request = {
       intent: 'upgrade',
       release: 'infra-v2',
-      after: await currentRun(recordsOf(session)),
+      after: await observeCurrentRun(recordsOf(session)),
     } as const;
     return newRun({ ...runnerOf(session), now: () => new Date(second * 1_000) }, recordsOf(session), request);
   };
@@ -28,7 +28,7 @@ test('only the first of two runs that were planned from the same state begins', 
   expect(await first.journal.append(entry)).toBe('appended');
   await expect(second.journal.append(entry)).rejects.toMatchObject({ exitCode: 3 });
   expect(await second.journal.read(0)).toEqual([]);
-  expect((await currentRun(recordsOf(session))).pointer.record?.run).toBe(first.run);
+  expect((await observeCurrentRun(recordsOf(session))).pointer.record?.run).toBe(first.run);
 });
 
 test('a rollout does not begin if another run began after it was planned', async () => {
@@ -60,7 +60,7 @@ test('a cached entry is not read again, and one after a gap is not cached', asyn
   for (const entry of stored) await journalOf(records, 'run').append(entry);
   cacheEntry(records, 'run', stored[0]);
   cacheEntry(records, 'run', stored[2]);
-  const read = await entriesOf(records, 'run');
+  const read = await readEntries(records, 'run');
   expect(read).toEqual(stored);
   expect(read[0]).toBe(stored[0]);
 });

@@ -11,7 +11,7 @@ const who: CommandContext = {
   previous: 'infra-v1',
   environment: 'prod',
   state: 's3://bucket/terraform/prod',
-  typed: commandHints('infra-v2', 'x', 'nx', { variables: { ENV: 'prod' }, flags: {}, args: [] }),
+  hints: commandHints('infra-v2', 'x', 'nx', { variables: { ENV: 'prod' }, flags: {}, args: [] }),
 };
 const run = (intent: RunRecord['intent'], release = 'infra-v2') => ({
   record: { run: 'r1', intent, release, by: 'ada', since: '2026-01-02T03:04:05Z' },

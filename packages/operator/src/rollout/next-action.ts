@@ -104,20 +104,20 @@ function create(situation: Known, context: CommandContext): Actions['create'] | 
     situation.kind === 'created' ? situation.releases.filter((one) => one !== context.release) : [];
   if (others.length === 0) return { kind: 'make', intent: 'heal' };
   const because = `${context.environment} exists and was created by ${others.join(' and ')}.`;
-  return refused('other-release', because, context.typed.other('upgrade'));
+  return refused('other-release', because, context.hints.other('upgrade'));
 }
 
 function upgrade(situation: Known, context: CommandContext): Roll | RefusedAction {
   if (!isBare(situation)) return { kind: 'roll' };
   const because = `There is no cluster in ${context.environment} to upgrade.`;
-  return refused('no-cluster', because, context.typed.other('create'));
+  return refused('no-cluster', because, context.hints.other('create'));
 }
 
 /** Decides the action of `replace`. It is allowed after any run that has ended, whichever release the nodes run. */
 function replace(situation: Known, context: CommandContext): Roll | RefusedAction {
   if (situation.kind === 'no-machines' || !isBare(situation)) return { kind: 'roll' };
   const because = `There is no cluster in ${context.environment} to repair.`;
-  return refused('no-cluster', because, context.typed.other('create'));
+  return refused('no-cluster', because, context.hints.other('create'));
 }
 
 /** Only the release that launched all instances may rotate secrets, so that a rotation never upgrades. */
@@ -133,7 +133,7 @@ function rotate(situation: Known, context: CommandContext): Roll | RefusedAction
   if (releases.every((one) => one === context.release)) return { kind: 'roll' };
   const [only = '', ...more] = releases;
   const next =
-    more.length === 0 ? context.typed.by(only, 'renew-certificates') : context.typed.other('upgrade');
+    more.length === 0 ? context.hints.by(only, 'renew-certificates') : context.hints.other('upgrade');
   return refused(
     'other-release',
     `The instances of ${context.environment} run ${releases.join(' and ')}.`,
@@ -142,13 +142,13 @@ function rotate(situation: Known, context: CommandContext): Roll | RefusedAction
 }
 
 function rollback(situation: Known, context: CommandContext): Actions['rollback'] | RefusedAction {
-  const { previous, release, environment, typed } = context;
+  const { previous, release, environment, hints } = context;
   if (previous === undefined && context.hasRollbackImage !== true) return firstRelease(release);
   if (isBare(situation)) {
     return refused(
       'no-cluster',
       `There is no cluster in ${environment} to roll back.`,
-      typed.by(previous ?? release, 'create'),
+      hints.by(previous ?? release, 'create'),
     );
   }
   if (isOngoing(situation)) {
@@ -176,7 +176,7 @@ function pause(situation: Known, context: CommandContext): Actions['pause'] | Re
   const { kind } = situation;
   if (kind === 'under-way' || kind === 'paused') return { kind: 'record', record: situation.record };
   const because = `The run is ${kind === 'aborting' ? 'being aborted' : 'halted'}: there is nothing to pause.`;
-  return refused('request-rejected', because, context.typed.other('status'), 1);
+  return refused('request-rejected', because, context.hints.other('status'), 1);
 }
 
 function control(
@@ -202,9 +202,9 @@ function isMaking({ intent }: RunRecord): boolean {
   return intent === 'create' || intent === 'heal';
 }
 
-function noRun(kind: string, { environment, typed }: CommandContext): RefusedAction {
+function noRun(kind: string, { environment, hints }: CommandContext): RefusedAction {
   const because = `No run is under way in ${environment}: there is nothing to ${kind}.`;
-  return refused('no-run', because, typed.other('status'), 1);
+  return refused('no-run', because, hints.other('status'), 1);
 }
 
 /** The refusal while an aborted run has left nodes out of service. Only `status` observes whether restoring them is safe. */
@@ -213,5 +213,5 @@ function leftOut(
   context: CommandContext,
 ): RefusedAction {
   const because = `${describeRun(record)} was aborted with ${left.join(', ')} still out. Run ${recoveryCommand(record, context)} unless a node is unreachable.`;
-  return refused('aborted-incomplete', because, context.typed.other('status'));
+  return refused('aborted-incomplete', because, context.hints.other('status'));
 }

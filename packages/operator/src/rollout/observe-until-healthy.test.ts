@@ -1,21 +1,21 @@
 import { memberDeadlineMs } from '@moult/member-probe/internal';
-import type { LookPorts, Observation } from '@moult/rolling-upgrade/internal';
+import type { ObservationPorts, Observation } from '@moult/rolling-upgrade/internal';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { beforeEach, expect, test } from 'vitest';
 import { DeadlineExtension, observeUntilHealthy } from './observe-until-healthy.js';
 
 let scenario: Scenario;
 let seen: Observation;
-let looks: number;
+let observationCount: number;
 
 beforeEach(async () => {
   scenario = new Scenario({ seed: 1, nodes: 3 });
   seen = await scenario.observe();
-  looks = 0;
+  observationCount = 0;
 });
 
 /** Fake ports for a cluster whose members are unreachable for the first `shut` observations. */
-function portsOpenAfter(shut: number, observation: Observation = seen): LookPorts {
+function portsOpenAfter(shut: number, observation: Observation = seen): ObservationPorts {
   return {
     clock: { now: () => 0, sleep: () => Promise.resolve() },
     eyes: {
@@ -24,12 +24,12 @@ function portsOpenAfter(shut: number, observation: Observation = seen): LookPort
     },
     driver: {
       look: () => {
-        looks += 1;
+        observationCount += 1;
         const { members } = observation.service;
         const silent = { kind: 'silent', because: 'i-1 accepts no SSH login yet' } as const;
         return Promise.resolve({
           ...observation.service,
-          members: looks > shut ? members : members.map((one) => ({ ...one, answer: silent })),
+          members: observationCount > shut ? members : members.map((one) => ({ ...one, answer: silent })),
         });
       },
     },
@@ -38,56 +38,60 @@ function portsOpenAfter(shut: number, observation: Observation = seen): LookPort
 
 test('healthy members are observed once', async () => {
   await observeUntilHealthy(portsOpenAfter(0), scenario.release('2'));
-  expect(looks).toBe(1);
+  expect(observationCount).toBe(1);
 });
 
 test('a member whose SSH login is slow does not count as down', async () => {
   const found = await observeUntilHealthy(portsOpenAfter(2), scenario.release('2'));
-  expect(looks).toBe(3);
+  expect(observationCount).toBe(3);
   expect(found.service.members.every(({ answer }) => answer.kind === 'answered')).toBe(true);
 });
 
 test('a member counts as unreachable after four observations', async () => {
   const found = await observeUntilHealthy(portsOpenAfter(99), scenario.release('2'));
-  expect(looks).toBe(4);
+  expect(observationCount).toBe(4);
   expect(found.service.members.every(({ answer }) => answer.kind === 'silent')).toBe(true);
 });
 
 /** Fake ports for a cluster in which `isSilent` decides, by member index and observation number, who does not answer. */
-function portsWith(isSilent: (member: number, look: number) => boolean): LookPorts {
-  const look = () => {
-    looks += 1;
+function portsWith(isSilent: (member: number, observation: number) => boolean): ObservationPorts {
+  const observe = () => {
+    observationCount += 1;
     const answer = { kind: 'silent', because: 'no answer within 2000 ms' } as const;
-    const members = seen.service.members.map((one, at) => (isSilent(at, looks) ? { ...one, answer } : one));
+    const members = seen.service.members.map((one, at) =>
+      isSilent(at, observationCount) ? { ...one, answer } : one,
+    );
     return Promise.resolve({ ...seen.service, members });
   };
-  return { ...portsOpenAfter(0), driver: { look } };
+  return { ...portsOpenAfter(0), driver: { look: observe } };
 }
 
 test('while one member is down, a single slow answer from the others does not count them as down', async () => {
-  const ports = portsWith((member, look) => member === 0 || look === 4);
+  const ports = portsWith((member, observation) => member === 0 || observation === 4);
   const found = await observeUntilHealthy(ports, scenario.release('2'));
   expect(found.service.members.map(({ answer }) => answer.kind)).toEqual(['silent', 'answered', 'answered']);
-  expect(looks).toBe(5);
+  expect(observationCount).toBe(5);
 });
 
 test('members that keep flapping are observed at most eight times', async () => {
-  const ports = portsWith((member, look) => member === look % 2);
+  const ports = portsWith((member, observation) => member === observation % 2);
   await observeUntilHealthy(ports, scenario.release('2'));
-  expect(looks).toBe(8);
+  expect(observationCount).toBe(8);
 });
 
 test('a briefly unhealthy member is queried again', async () => {
   const ports = portsOpenAfter(0);
-  const look = async (): ReturnType<typeof ports.driver.look> => {
+  const observe = async (): ReturnType<typeof ports.driver.look> => {
     const service = await ports.driver.look([]);
     const ill = service.members.map((one) =>
-      one.answer.kind === 'answered' ? { ...one, answer: { ...one.answer, healthy: looks > 6 } } : one,
+      one.answer.kind === 'answered'
+        ? { ...one, answer: { ...one.answer, healthy: observationCount > 6 } }
+        : one,
     );
     return { ...service, members: ill };
   };
-  const found = await observeUntilHealthy({ ...ports, driver: { look } }, scenario.release('2'), 30);
-  expect(looks).toBe(7);
+  const found = await observeUntilHealthy({ ...ports, driver: { look: observe } }, scenario.release('2'), 30);
+  expect(observationCount).toBe(7);
   expect(found.service.members.every(({ answer }) => answer.kind === 'answered' && answer.healthy)).toBe(
     true,
   );
@@ -96,7 +100,7 @@ test('a briefly unhealthy member is queried again', async () => {
 test('a member without an instance is not waited for', async () => {
   const without = { ...seen, cloud: { ...seen.cloud, instances: [] } };
   await observeUntilHealthy(portsOpenAfter(99, without), scenario.release('2'));
-  expect(looks).toBe(1);
+  expect(observationCount).toBe(1);
 });
 
 test('members that need eight seconds are observed with longer deadlines, which end with the observation', async () => {

@@ -1,5 +1,10 @@
 import { gather } from '@moult/rolling-upgrade';
-import type { LookPorts, Observation, Release, ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type {
+  ObservationPorts,
+  Observation,
+  Release,
+  ObservedService,
+} from '@moult/rolling-upgrade/internal';
 
 /**
  * How often a cluster is observed before a member counts as unhealthy. On a busy host, an SSH login can outlast one observation and a
@@ -36,11 +41,11 @@ export class DeadlineExtension {
 }
 
 /** The ports of an observation outside a run. */
-export interface ExtensiblePorts extends LookPorts {
+export interface ExtensiblePorts extends ObservationPorts {
   /** Omit if the deadlines are fixed. */
   readonly deadlines?: Pick<DeadlineExtension, 'extend'>;
   /** Adds the problems that the logs and disks of these nodes show. Omit if they cannot be read. */
-  readonly inspect?: (seen: ServiceSeen, nodes: readonly string[]) => Promise<ServiceSeen>;
+  readonly inspect?: (seen: ObservedService, nodes: readonly string[]) => Promise<ObservedService>;
 }
 
 /**
@@ -54,14 +59,14 @@ export async function observeUntilHealthy(
   maxObservations: number = defaultObservations,
 ): Promise<Observation> {
   let failures: ReadonlyMap<string, number> = new Map();
-  for (let looks = 1; ; looks += 1) {
-    const extraMs = Math.min((looks - 1) * extraStepMs, maxExtraMs);
+  for (let observationCount = 1; ; observationCount += 1) {
+    const extraMs = Math.min((observationCount - 1) * extraStepMs, maxExtraMs);
     const observe = (): Promise<Observation> => gather(ports, release);
     const seen = await (ports.deadlines?.extend(extraMs, observe) ?? observe());
     const before = failures;
     failures = new Map(failingNodes(seen).map((node) => [node, (before.get(node) ?? 0) + 1]));
     const isConfirmed = [...failures.values()].every((count) => count >= maxObservations);
-    if (isConfirmed || looks === 2 * maxObservations) return addCauses(ports, seen);
+    if (isConfirmed || observationCount === 2 * maxObservations) return addCauses(ports, seen);
     await ports.clock.sleep(againMs);
   }
 }

@@ -1,4 +1,4 @@
-import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedService } from '@moult/rolling-upgrade/internal';
 import type { RunRecords } from '../operations/current-run.js';
 import { recordSettingsEvent } from '../operations/settings-record.js';
 import { cautionLine } from '../render/plan-lines.js';
@@ -10,7 +10,7 @@ export async function recordAcceptedLoss(
   records: RunRecords,
   runner: Pick<Runner, 'acceptedLosses' | 'holder' | 'now' | 'say'>,
   step: string,
-  { atRisk = [] }: Pick<ServiceSeen, 'atRisk'>,
+  { atRisk = [] }: Pick<ObservedService, 'atRisk'>,
 ): Promise<void> {
   for (const sentence of describeAcceptedLoss(atRisk, runner.acceptedLosses)) {
     const [says, at] = [`${step}. ${sentence}`, runner.now().toISOString()];

@@ -5,7 +5,7 @@ import type { CommandHints } from '../render/command-hints.js';
 /** The release of the current command, and how commands are printed. */
 export interface RecoveryContext {
   readonly release: string;
-  readonly typed: CommandHints;
+  readonly hints: CommandHints;
   /** The command that completes an aborted rollback. Omit to suggest the release's `rollback` or `upgrade` command. */
   readonly finishRollback?: string;
 }
@@ -41,14 +41,14 @@ export function recoveryCommand(
   context: RecoveryContext,
 ): string {
   const { intent, release, from } = record;
-  const { typed, finishRollback } = context;
+  const { hints, finishRollback } = context;
   if (intent === 'create' || intent === 'heal' || intent === 'scale' || keepsVersion(record))
-    return typed.by(release, 'create');
+    return hints.by(release, 'create');
   // A rollback to an earlier image of the same release records that image, so running `rollback` again continues it.
-  if (intent !== 'rollback' || from !== undefined) return typed.by(release, 'rollback');
+  if (intent !== 'rollback' || from !== undefined) return hints.by(release, 'rollback');
   if (finishRollback !== undefined) return finishRollback;
   // A rollback to the previous release is run as a command of the newer release that it rolls back from.
-  return context.release === release ? typed.by(release, 'upgrade') : typed.other('rollback');
+  return context.release === release ? hints.by(release, 'upgrade') : hints.other('rollback');
 }
 
 /**

@@ -18,8 +18,8 @@ export function lost(
   {
     environment,
     state,
-    typed,
-  }: { readonly environment: string; readonly state: string; readonly typed: CommandHints },
+    hints,
+  }: { readonly environment: string; readonly state: string; readonly hints: CommandHints },
 ): RefusedAction {
   if (instances.length > 0) {
     return refused(
@@ -31,7 +31,7 @@ export function lost(
   return refused(
     'stack-lost',
     `${described} has not finished, and its stack was destroyed or its state is missing.`,
-    typed.other('destroy'),
+    hints.other('destroy'),
   );
 }
 

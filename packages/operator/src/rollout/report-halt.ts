@@ -1,7 +1,7 @@
 import type { RunRecord } from '@moult/aws/internal';
 import type { Entry, Halt, Plan, RunEnd } from '@moult/rolling-upgrade/internal';
 import { describeCauses } from '../diagnosis/remedies.js';
-import { entriesOf } from '../operations/current-run.js';
+import { readEntries } from '../operations/current-run.js';
 import { type Outcome, reportOutcome } from '../program/outcome.js';
 import { explainRunEnd } from '../render/describe-run-end.js';
 import type { Deployment, ManagedCluster, RepairAdvice } from './managed-cluster.js';
@@ -21,7 +21,7 @@ export async function reportHalt(
   const { hints, roleNames: roles } = runner;
   // The journal and the observation only improve the advice, so the halt is printed even if they cannot be read.
   const [entries, found] = await Promise.all([
-    entriesOf(records, run).catch(() => []),
+    readEntries(records, run).catch(() => []),
     observeCauses(deployment).catch(() => null),
   ]);
   const own = explainRunEnd(end, hints, hints.other('status'), { entries, roles });

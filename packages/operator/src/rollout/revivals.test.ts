@@ -1,4 +1,4 @@
-import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedService } from '@moult/rolling-upgrade/internal';
 import { breakNode } from '@moult/rolling-upgrade/simulator';
 import { expect, test, vi } from 'vitest';
 import * as connections from '../provisioned/engine/open-cluster.js';
@@ -12,10 +12,10 @@ const absenceLimits = [
   { name: 'shop.orders', setting: 'gc_grace_seconds', limitMs: 864_000_000 },
 ];
 
-function addToObservations(operator: SimulatedOperator, more: Partial<ServiceSeen>): SimulatedOperator {
+function addToObservations(operator: SimulatedOperator, more: Partial<ObservedService>): SimulatedOperator {
   const { service } = operator.scenario.world;
-  const look = service.look.bind(service);
-  vi.spyOn(service, 'look').mockImplementation((nodes) => ({ ...look(nodes), ...more }));
+  const observe = service.look.bind(service);
+  vi.spyOn(service, 'look').mockImplementation((nodes) => ({ ...observe(nodes), ...more }));
   return operator;
 }
 

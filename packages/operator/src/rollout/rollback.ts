@@ -1,7 +1,7 @@
 import { CommandFailed, type ExitCode, type Reason } from '@moult/service';
 import { askOnce, type Confirm, confirmWriteLoss } from './confirm-write-loss.js';
 import { recordControl } from './control-run.js';
-import { currentRun, journalOf } from '../operations/current-run.js';
+import { observeCurrentRun, journalOf } from '../operations/current-run.js';
 import type { ManagedCluster, AdmittedCluster, RolloutRequest } from './managed-cluster.js';
 import { decideAction, admitVersion } from './admit-action.js';
 import { checkRollout } from './plan-rollout.js';
@@ -32,7 +32,7 @@ export async function rollBackCluster(
     await recordControl(runner, journalOf(records, record.run), { kind: 'abort', because: 'rollback' });
   const code = await finishAbort(cluster, deployment, record);
   if (code !== 0) return code;
-  return rollOut(back, createRequest(back, await currentRun(records)), confirm);
+  return rollOut(back, createRequest(back, await observeCurrentRun(records)), confirm);
 }
 
 function createRequest({ runner }: AdmittedCluster, last: RolloutRequest['last']): RolloutRequest {

@@ -15,10 +15,10 @@ import { isRollbackDue, rollBackAutomatically } from './automatic-rollback.js';
 import { type Confirm, confirmWriteLoss } from './confirm-write-loss.js';
 import {
   cacheEntry,
-  currentRun,
-  entriesOf,
+  observeCurrentRun,
+  readEntries,
   newRun,
-  type RunSeen,
+  type ObservedRun,
   runToResume,
 } from '../operations/current-run.js';
 import { nameRun } from '../operations/describe-operation.js';
@@ -39,7 +39,7 @@ interface NewRollout {
   readonly target: Target;
   readonly planned: Extract<PlannedRollout, { readonly kind: 'planned' }>;
   /** The last run when the plan was made. If another run has begun since, the new one is refused. */
-  readonly last: RunSeen;
+  readonly last: ObservedRun;
   /** The confirmation prompt for a plan that discards writes. If omitted, such a plan is refused. */
   readonly confirm?: Confirm | undefined;
 }
@@ -95,7 +95,7 @@ export function finishAbort(
 interface CurrentRollout extends RunToExecute {
   readonly record: Pick<RunRecord, 'from' | 'intent' | 'keepsImage' | 'purpose' | 'release'>;
   /** For a new run: the last run when its plan was made. */
-  readonly plannedAfter?: RunSeen;
+  readonly plannedAfter?: ObservedRun;
   /** The nodes before a new run; null for a resumed one. */
   readonly before: Observation | null;
 }
@@ -133,7 +133,7 @@ async function runToEnd(
     if (runner.report === 'off' || !progress.isMade) return;
     const journal = {
       read: async (from: number) =>
-        adaptHalts(await entriesOf(records, run), rollout.record, advice).slice(from),
+        adaptHalts(await readEntries(records, run), rollout.record, advice).slice(from),
     };
     const reported = { ...rollout, journal, after, ended, testWrites };
     runner.say(await writeReport(deployment.report, reported, onResult));
@@ -162,7 +162,7 @@ async function runToEnd(
 }
 
 /** Lets a run begin or continue only if its command is still admitted under the engine's lease. */
-function guardDeployment({ scope }: AdmittedCluster, deployment: Deployment, last?: RunSeen): Deployment {
+function guardDeployment({ scope }: AdmittedCluster, deployment: Deployment, last?: ObservedRun): Deployment {
   return {
     ...deployment,
     execute: (run, plan, work) =>
@@ -196,7 +196,7 @@ async function conclude(
       advice: await reportHalt(cluster, deployment, { run, plan, end: omitRollback(end, record) }),
     };
   if (!isDone(end)) return { code: reportRunEnd(runner, end, runner.hints.other('status')) };
-  const last = await currentRun(records);
+  const last = await observeCurrentRun(records);
   if (plan.intent !== 'create' && plan.intent !== 'heal') {
     const after = await verifyConverged(runner, deployment, { plan, last });
     const finalizer = await cluster.finalizer();
@@ -218,7 +218,9 @@ async function concludeAbort(
   }: Pick<CurrentRollout, 'plan' | 'record'> & { readonly end: RunEnd & { kind: 'finished' } },
 ): ReturnType<typeof conclude> {
   const status = runner.hints.other('status');
-  const known = await Promise.all([deployment.report.observe(), currentRun(records)]).catch(() => null);
+  const known = await Promise.all([deployment.report.observe(), observeCurrentRun(records)]).catch(
+    () => null,
+  );
   if (known === null) return { code: reportRunEnd(runner, end, status) };
   const [after, { progress }] = known;
   const diagnosis = diagnose(

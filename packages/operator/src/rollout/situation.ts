@@ -1,8 +1,8 @@
 import type { RunRecord } from '@moult/aws/internal';
 import type { Halt } from '@moult/rolling-upgrade/internal';
-import { type RunSeen, runUnderWay } from '../operations/current-run.js';
+import { type ObservedRun, runUnderWay } from '../operations/current-run.js';
 
-type LastRun = Pick<RunSeen, 'pointer' | 'progress'>;
+type LastRun = Pick<ObservedRun, 'pointer' | 'progress'>;
 
 /** The facts about a provisioned cluster that can be read without querying its members. */
 export interface SituationFacts extends LastRun {

@@ -17,7 +17,7 @@ async function slowUpgrade() {
   const openPorts = (...args: Parameters<typeof session.opened.ports>): Ports => {
     const ports = session.opened.ports(...args);
     let memberMs = args[2] ?? 2_000;
-    const look: Ports['driver']['look'] = async (nodes) => {
+    const observe: Ports['driver']['look'] = async (nodes) => {
       const seen = await ports.driver.look(nodes);
       if (!state.isSlow) return seen;
       scenario.world.time.pass(Math.min(memberMs, 6_000));
@@ -27,7 +27,11 @@ async function slowUpgrade() {
       const answer = { kind: 'silent', because: `no answer within ${String(memberMs)} ms` } as const;
       return { ...seen, members: seen.members.map((one) => ({ ...one, answer })) };
     };
-    return { ...ports, driver: { ...ports.driver, look }, setMemberMs: (ms) => void (memberMs = ms) };
+    return {
+      ...ports,
+      driver: { ...ports.driver, look: observe },
+      setMemberMs: (ms) => void (memberMs = ms),
+    };
   };
   /** Runs a command as a process of its own. */
   const run = async (command: (cluster: ManagedCluster) => Promise<number>, settings = {}) => {

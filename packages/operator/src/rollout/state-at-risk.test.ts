@@ -21,8 +21,8 @@ const acceptance = 'The loss of feed, audit is accepted';
 /** Makes every observation report the slots. */
 function addSlots(operator = new SimulatedOperator()): SimulatedOperator {
   const { service } = operator.scenario.world;
-  const look = service.look.bind(service);
-  vi.spyOn(service, 'look').mockImplementation((nodes) => ({ ...look(nodes), atRisk: slots }));
+  const observe = service.look.bind(service);
+  vi.spyOn(service, 'look').mockImplementation((nodes) => ({ ...observe(nodes), atRisk: slots }));
   return operator;
 }
 

@@ -6,7 +6,7 @@ import { readReleaseStatus as status } from '../cluster/release-status.js';
 import { describeSituation } from './status.js';
 
 const where = {
-  typed: commandHints('infra-v2', 'status', 'nx'),
+  hints: commandHints('infra-v2', 'status', 'nx'),
   release: 'infra-v2',
   environment: 'prod',
 };

@@ -3,7 +3,7 @@ import type { ExitCode } from '@moult/service';
 import { type CommandHints, reasonPlaceholder } from '../render/command-hints.js';
 import { explainRunEnd } from '../render/describe-run-end.js';
 import type { RoleNames } from '../render/role-names.js';
-import { type RunSeen, runUnderWay } from '../operations/current-run.js';
+import { type ObservedRun, runUnderWay } from '../operations/current-run.js';
 import { describeOperation, nameRun } from '../operations/describe-operation.js';
 import { chooseStep, formatStep } from '../operations/next-step.js';
 import type { Operation } from '../operations/operation.js';
@@ -22,7 +22,7 @@ import { adviseStoppedRun } from './stopped-run-advice.js';
 /** The fields of `status --json` that every kind of cluster has. */
 export interface RunStatus {
   readonly situation: Situation['kind'];
-  readonly run: RunSeen['pointer']['record'];
+  readonly run: ObservedRun['pointer']['record'];
   readonly phase: Progress['phase'] | null;
   readonly runner: Progress['runner'];
   /** The operations that have begun and not finished. */
@@ -32,7 +32,7 @@ export interface RunStatus {
 }
 
 /** Prints the current run and the health of every member. Changes nothing. */
-export async function clusterStatus<Details extends Described>(
+export async function printClusterStatus<Details extends Described>(
   cluster: Omit<ManagedCluster, 'describe'> & { describe(): Promise<Details> },
   answer: (status: Details & RunStatus) => void,
 ): Promise<ExitCode> {
@@ -70,7 +70,7 @@ export async function clusterStatus<Details extends Described>(
   return 0;
 }
 
-function readStop({ progress, pointer: { record } }: RunSeen): Pick<Progress, 'phase' | 'plan'> {
+function readStop({ progress, pointer: { record } }: ObservedRun): Pick<Progress, 'phase' | 'plan'> {
   const { plan, phase } = progress;
   return { plan, phase: phase.kind === 'halted' && record !== null ? omitRollback(phase, record) : phase };
 }
@@ -119,7 +119,7 @@ export function adviseRepair(
     const abort = adviseAfterAbort({ ...situation, left }, context, undecided);
     if (left.length > 0) return { ...abort, lines: [...lines, ...abort.lines] };
   }
-  if (situation.kind === 'no-machines') return { lines, next: context.typed.by(context.release, 'create') };
+  if (situation.kind === 'no-machines') return { lines, next: context.hints.by(context.release, 'create') };
   return { lines, next: repair?.next };
 }
 
@@ -149,9 +149,9 @@ function adviseAfterAbort(
 /** Describes the states that the journal does not show, such as a cluster that does not exist yet. Pure. */
 export function describeSituation(
   situation: Situation,
-  context: Pick<CommandContext, 'environment' | 'finishRollback' | 'release' | 'typed'>,
+  context: Pick<CommandContext, 'environment' | 'finishRollback' | 'release' | 'hints'>,
 ): Outcome {
-  const { environment, typed: hints } = context;
+  const { environment, hints } = context;
   switch (situation.kind) {
     case 'nothing-yet':
       return { lines: [`there is no cluster in ${environment}`] };
@@ -200,7 +200,7 @@ function describeRunner(
 }
 
 /** The progress of the last run, and the next command if it is stopped. Pure. */
-export function describeLastRun(seen: RunSeen, hints: CommandHints, roles?: RoleNames): Outcome {
+export function describeLastRun(seen: ObservedRun, hints: CommandHints, roles?: RoleNames): Outcome {
   const { progress, pointer } = seen;
   const { record } = pointer;
   // A run with an empty journal never began, so it counts as no run.

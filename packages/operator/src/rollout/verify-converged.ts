@@ -1,6 +1,6 @@
 import type { Observation, Plan } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
-import type { RunSeen } from '../operations/current-run.js';
+import type { ObservedRun } from '../operations/current-run.js';
 import type { Deployment, Runner } from './managed-cluster.js';
 import { planRollout } from './plan-rollout.js';
 
@@ -17,12 +17,12 @@ const maxObservations = 30;
 export async function verifyConverged(
   { say, hints }: Pick<Runner, 'hints' | 'say'>,
   deployment: Deployment,
-  { plan, last }: { readonly plan: Plan; readonly last: RunSeen },
+  { plan, last }: { readonly plan: Plan; readonly last: ObservedRun },
 ): Promise<Observation> {
   const { target, pending } = await deployment.recheck(plan);
   // The check after a rollback plans as a rollback too, so that it skips requirements of an upgrade, such as free disk space.
   const intent = plan.intent === 'rollback' ? 'rollback' : 'heal';
-  const again = await planRollout(target, { intent, last, maxObservations }).catch(asNotConverged);
+  const again = await planRollout(target, { intent, last, maxObservations }).catch(reportAsNotConverged);
   await deployment.finish(plan, last);
   if (again.kind === 'nothing-to-do' && (pending ?? []).length === 0) {
     say(
@@ -43,7 +43,7 @@ export async function verifyConverged(
 }
 
 /** Converts a refusal (exit code 4) by the final check into exit code 3, because 4 would claim that nothing was changed. */
-function asNotConverged(error: unknown): never {
+function reportAsNotConverged(error: unknown): never {
   if (!(error instanceof CommandFailed) || error.exitCode !== 4) throw error;
   const sentences = ['The run has finished, but the final check failed.', ...error.sentences];
   throw CommandFailed.of(['not-converged', ...error.reasons], 3, sentences, error.next);

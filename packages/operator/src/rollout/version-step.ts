@@ -1,6 +1,6 @@
 import type { ServiceDefinition } from '@moult/service';
 import type { BackupNeed } from './backup-choice.js';
-import { noMembersSeen } from './members.js';
+import { emptyObservation } from './members.js';
 
 type Service = Pick<ServiceDefinition, 'name' | 'rules'>;
 
@@ -33,7 +33,7 @@ export function assessVersionStep(
 /** A warning if the upgrade between these versions cannot be rolled back; otherwise empty. Pure. */
 export function versionStep(from: string, to: string, service: Service): readonly string[] {
   if (from === to) return [];
-  const rules = service.rules(noMembersSeen, to);
+  const rules = service.rules(emptyObservation, to);
   const step = `${service.name} ${from} → ${to}`;
   if (needsConversion(from, to, service))
     return [`${step} cannot be rolled back without losing the writes made after the conversion.`];
@@ -46,6 +46,6 @@ export function versionStep(from: string, to: string, service: Service): readonl
 }
 
 function needsConversion(from: string, to: string, service: Service): boolean {
-  const ruling = service.rules(noMembersSeen, to).versionPath(from, to, []);
+  const ruling = service.rules(emptyObservation, to).versionPath(from, to, []);
   return ruling.kind === 'refused' && ruling.converts !== undefined;
 }

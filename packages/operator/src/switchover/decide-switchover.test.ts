@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { buildMembersSeen, type Faults } from '../testing/switching-cluster.js';
+import { buildObservedService, type Faults } from '../testing/switching-cluster.js';
 import { decideSwitchover, type SwitchoverFacts } from './decide-switchover.js';
 
 function decide(candidate: string | undefined, faults: Faults = {}, more: Partial<SwitchoverFacts> = {}) {
   const traits = { name: 'kv', leadership: 'transfer' } as const;
   return decideSwitchover({
-    seen: buildMembersSeen('kv-1', faults),
+    seen: buildObservedService('kv-1', faults),
     traits,
     candidate,
     maxLag: 250,
@@ -67,7 +67,7 @@ test.each(['kv-3', null])('members that disagree on the leader are refused: one 
 });
 
 test('an unsafe setting or work of the whole cluster is refused', () => {
-  const seen = buildMembersSeen('kv-1');
+  const seen = buildObservedService('kv-1');
   const unsafe = [{ node: 'kv-2', setting: 'locales', value: 'shop', because: 'it sorts in another order' }];
   expect(decide('kv-2', {}, { seen: { ...seen, unsafe } })).toMatchObject({ reason: 'unsafe-setting' });
   expect(decide('kv-2', {}, { seen: { ...seen, waitsFor: ['an index build'] } })).toMatchObject({

@@ -3,7 +3,7 @@ import {
   describeProblems,
   type ImageCheck,
   listProblems,
-  type ServiceSeen,
+  type ObservedService,
 } from '@moult/rolling-upgrade/internal';
 import type { Reason } from '@moult/service';
 
@@ -31,7 +31,7 @@ export type SwitchoverDecision =
 
 /** The input of {@link decideSwitchover}. */
 export interface SwitchoverFacts {
-  readonly seen: ServiceSeen;
+  readonly seen: ObservedService;
   readonly traits: Pick<ServiceTraits, 'leadership' | 'name'>;
   /** The node that is to lead. Undefined selects the most advanced one that can. */
   readonly candidate: string | undefined;
@@ -62,7 +62,7 @@ export function refuseUnsupported({ name, leadership }: SwitchoverFacts['traits'
 }
 
 /** The leader that every healthy member reports. Null if they disagree, or one has none. Pure. */
-export function findLeader({ members }: ServiceSeen): string | null {
+export function findLeader({ members }: ObservedService): string | null {
   const reported = members.flatMap(({ answer }) =>
     answer.kind === 'answered' && answer.healthy ? [answer.leader ?? null] : [],
   );
@@ -70,7 +70,7 @@ export function findLeader({ members }: ServiceSeen): string | null {
 }
 
 /** A sentence for each member that is not healthy, apart from `exempt`. Pure. */
-export function listUnhealthy({ members }: ServiceSeen, exempt?: string): readonly string[] {
+export function listUnhealthy({ members }: ObservedService, exempt?: string): readonly string[] {
   return members.flatMap((member) => {
     const problems = member.node === exempt ? [] : listProblems(member);
     return problems.length === 0 ? [] : [`${member.node} is not healthy: ${describeProblems(problems)}.`];
@@ -78,7 +78,7 @@ export function listUnhealthy({ members }: ServiceSeen, exempt?: string): readon
 }
 
 /** Safety rule: the leader may be unhealthy, but every other member must be healthy, because the leader is out during the transfer. */
-function findClusterObstacle(seen: ServiceSeen, leader: string): SwitchoverRefusal | null {
+function findClusterObstacle(seen: ObservedService, leader: string): SwitchoverRefusal | null {
   const unhealthy = listUnhealthy(seen, leader);
   if (unhealthy.length > 0) return refuse('member-unhealthy', unhealthy);
   if (findAnswer(seen, leader) === undefined)
@@ -107,7 +107,7 @@ function chooseCandidate(facts: SwitchoverFacts, leader: string): SwitchoverDeci
 }
 
 /** Safety rule: a member that the service bars from leading never becomes the candidate. */
-function findBar(seen: ServiceSeen, node: string): SwitchoverRefusal | null {
+function findBar(seen: ObservedService, node: string): SwitchoverRefusal | null {
   const answer = findAnswer(seen, node);
   if (answer?.voters.includes(node) !== true)
     return refuse('not-supported', [`${node} cannot lead, because it has no vote.`]);
@@ -152,7 +152,7 @@ export function findImageObstacle(
   return lost.length === 0 ? null : refuse('image-incompatible', lost);
 }
 
-function findAnswer({ members }: ServiceSeen, node: string): MemberAnswer | undefined {
+function findAnswer({ members }: ObservedService, node: string): MemberAnswer | undefined {
   const answer = members.find((member) => member.node === node)?.answer;
   return answer?.kind === 'answered' ? answer : undefined;
 }

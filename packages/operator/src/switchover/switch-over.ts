@@ -3,7 +3,7 @@ import {
   errorMessage,
   hasLeader,
   type ImageCheck,
-  type ServiceSeen,
+  type ObservedService,
   settingsSchema,
 } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type ExitCode, type ServiceDefinition } from '@moult/service';
@@ -13,7 +13,7 @@ import { reportDeclined } from '../program/outcome.js';
 import { cautionLine } from '../render/plan-lines.js';
 import type { Confirm } from '../rollout/confirm-write-loss.js';
 import type { Runner } from '../rollout/managed-cluster.js';
-import { noMembersSeen } from '../rollout/members.js';
+import { emptyObservation } from '../rollout/members.js';
 import { recordAcceptedLoss } from '../rollout/record-loss.js';
 import { mayLose, refuseLoss, selectLost } from '../rollout/state-at-risk.js';
 import {
@@ -61,7 +61,7 @@ export function validateSwitchover(
   nodes: readonly string[],
   node: string | undefined,
 ): void {
-  const { traits } = service.rules(noMembersSeen, '');
+  const { traits } = service.rules(emptyObservation, '');
   if (!hasLeader(traits)) throw CommandFailed.of('not-supported', 4, refuseUnsupported(traits).because);
   if (node !== undefined && !nodes.includes(node))
     throw CommandFailed.of(
@@ -127,7 +127,7 @@ async function assess(
 async function observeAndDecide(
   switching: Switching,
   candidate: string | undefined,
-): Promise<{ readonly seen: ServiceSeen; readonly decision: SwitchoverDecision }> {
+): Promise<{ readonly seen: ObservedService; readonly decision: SwitchoverDecision }> {
   const { observe, service, settings, clock, runner } = switching;
   for (let observations = 1; ; observations += 1) {
     runner.interrupts.first.throwIfAborted();

@@ -1,6 +1,6 @@
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { type AdoptedSession, observeAdopted } from '../adopted/adopted-target.js';
-import { recordedService } from '../adopted/cluster/services.js';
+import { loadRecordedService } from '../adopted/cluster/services.js';
 import { type AdoptedOptions, readManagedAdopted } from '../adopted/managed-adopted.js';
 import { openAdopted } from '../adopted/open-adopted.js';
 import { admitCommand } from '../operations/with-operation.js';
@@ -25,7 +25,7 @@ export async function switchOverProvisioned(
   const { stack, situation, runner } = await readProvisioned(session);
   if (stack === null || situation.kind === 'no-machines') {
     const because = `No cluster runs in ${session.config.environment}.`;
-    throw CommandFailed.of('no-cluster', 4, because, session.typed.other('status'));
+    throw CommandFailed.of('no-cluster', 4, because, session.hints.other('status'));
   }
   const nodes = nodesOf(stack);
   const names = nodes.map(({ name }) => name);
@@ -40,9 +40,9 @@ export async function switchOverProvisioned(
       runner,
       scope: session.operations,
       connection: opened.reach,
-      clock: opened.eyes.clock,
+      clock: opened.observationPorts.clock,
       observe: async () =>
-        (await observeUntilHealthy(opened.eyes, { cluster: stack.cluster, nodes })).service,
+        (await observeUntilHealthy(opened.observationPorts, { cluster: stack.cluster, nodes })).service,
     },
     request,
   );
@@ -59,7 +59,7 @@ export async function switchOverAdopted(
     'switchover',
   );
   await admitCommand(scope, { last });
-  const service = await recordedService(account.services, cluster);
+  const service = await loadRecordedService(account.services, cluster);
   const names = cluster.nodes.map(({ name }) => name);
   validateSwitchover(service, names, request.node);
   await using opened = await connect();
@@ -69,7 +69,7 @@ export async function switchOverAdopted(
       runner,
       scope,
       connection: opened.connection,
-      clock: opened.look.clock,
+      clock: opened.observationPorts.clock,
       observe: async () => (await observeAdopted({ account, cluster, opened })).service,
     },
     request,

@@ -3,7 +3,7 @@ import {
   type Clock,
   deadlinesOf,
   type Outcome,
-  type ServiceSeen,
+  type ObservedService,
   type Settings,
 } from '@moult/rolling-upgrade/internal';
 import {
@@ -26,13 +26,13 @@ export interface Switching {
   readonly connection: ClusterConnection;
   readonly clock: Clock;
   /** Observes every member, and repeats that a few times while one is unhealthy. */
-  readonly observe: () => Promise<ServiceSeen>;
+  readonly observe: () => Promise<ObservedService>;
 }
 
 /** A transfer that an observation allows. */
 export interface CheckedTransfer extends Transfer {
   readonly kind: 'transfer';
-  readonly seen: ServiceSeen;
+  readonly seen: ObservedService;
   /** The driver, with the rules for the version that the members run. */
   readonly driver: ServiceDriver;
 }

@@ -2,7 +2,7 @@ import type { SshAuth } from '@moult/aws/internal';
 import { consul } from '@moult/consul-probe/service';
 import { etcd } from '@moult/etcd-probe/service';
 import type { Account } from '../adopted/cluster/account.js';
-import { type AdoptableService, adoptableService } from '../adopted/cluster/services.js';
+import { type AdoptableService, loadAdoptableService } from '../adopted/cluster/services.js';
 import { neverInterrupted } from '../program/interrupts.js';
 import { commandHints } from '../render/command-hints.js';
 import { awsClients, named } from './aws-clients.js';
@@ -30,13 +30,13 @@ export function adoptedAccount(
     interrupts: neverInterrupted(),
     holder: 'test',
     now: () => new Date(0),
-    typed: commandHints('cluster', 'adopt', 'bin'),
+    hints: commandHints('cluster', 'adopt', 'bin'),
     login: () => Promise.resolve(auth),
   };
 }
 
 /** The adoptable services of {@link adoptedAccount}. */
 export const adoptable: Readonly<Record<'consul' | 'etcd', AdoptableService>> = {
-  consul: await adoptableService(adoptedAccount().services, 'consul'),
-  etcd: await adoptableService(adoptedAccount().services, 'etcd'),
+  consul: await loadAdoptableService(adoptedAccount().services, 'consul'),
+  etcd: await loadAdoptableService(adoptedAccount().services, 'etcd'),
 };

@@ -1,6 +1,6 @@
 import type { Tag } from '@aws-sdk/client-ec2';
 import type { SshPool } from '@moult/aws';
-import type { MemberSeen, ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedMember, ObservedService } from '@moult/rolling-upgrade/internal';
 import { type BackupSupport, requireCapability } from '@moult/service';
 import { onTestFinished, vi } from 'vitest';
 import { SshPools } from '../provisioned/engine/open-cluster.js';
@@ -60,7 +60,7 @@ export class BackupAccount {
       ...answerSsm(this.parameters, () => this.now),
     });
     const base = session.release.service;
-    const observer = { look: () => Promise.resolve(this.#seen()) };
+    const observer = { look: () => Promise.resolve(this.#observe()) };
     const service = {
       ...base,
       backup: { ...this.#support(), ...support } as BackupSupport,
@@ -92,11 +92,13 @@ export class BackupAccount {
     };
   }
 
-  #seen(): ServiceSeen {
+  #observe(): ObservedService {
     const { leader } = this;
     const known = { healthy: true, version: '1.8.7', term: 2, leader, voters, appliedIndex: 1 };
     const answer = { kind: 'answered', ...known, sentinel: 'unread', digest: 'same' } as const;
-    const members = voters.map((node): MemberSeen => this.observeMember({ node, at: Date.now(), answer }));
+    const members = voters.map((node): ObservedMember =>
+      this.observeMember({ node, at: Date.now(), answer }),
+    );
     return { members, guard: { kind: 'not-needed' }, unsafe: [] };
   }
 
@@ -130,7 +132,7 @@ export class BackupAccount {
     return true;
   }
 
-  protected observeMember(seen: MemberSeen): MemberSeen {
+  protected observeMember(seen: ObservedMember): ObservedMember {
     return seen;
   }
 

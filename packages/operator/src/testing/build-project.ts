@@ -7,7 +7,7 @@ import { onTestFinished } from 'vitest';
 import type { BuildContext } from '../build/build-context.js';
 import { buildImages } from '../build/build-images.js';
 import type { ClusterDefinition } from '../config/define-cluster.js';
-import { type DefinedCluster, definedCluster } from '../defined/context.js';
+import { type DefinedCluster, resolveDefinedCluster } from '../defined/context.js';
 import { loadClusters } from '../definition/load.js';
 import { type PinnedImage, readLockFile } from '../definition/lock-file.js';
 
@@ -72,7 +72,7 @@ export async function buildProject(): Promise<BuildProject> {
     },
     load: async (environment) => {
       const [written = orders] = await loadClusters(folder);
-      return definedCluster(
+      return resolveDefinedCluster(
         { args: [], options: {}, environment: {}, services, folder },
         written,
         environment,

@@ -28,7 +28,7 @@ export async function decideOn(
   const last = isOngoing(situation)
     ? { pointer: { record: situation.record }, progress: { ...nothingYet, plan: {}, phase } }
     : { pointer: { record: null }, progress: nothingYet };
-  const cluster = { records, last, situation, context, runner: { hints: context.typed } };
+  const cluster = { records, last, situation, context, runner: { hints: context.hints } };
   return decideAction(command, cluster as unknown as ManagedCluster).catch((error: unknown) => {
     if (!(error instanceof CommandFailed)) throw error;
     const { reasons, exitCode, message, next } = error;

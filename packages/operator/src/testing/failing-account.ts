@@ -1,7 +1,7 @@
 import { syncBuiltinESMExports } from 'node:module';
 import timers from 'node:timers/promises';
 import type { Tag } from '@aws-sdk/client-ec2';
-import type { MemberSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedMember } from '@moult/rolling-upgrade/internal';
 import { type PositionContext, requireCapability } from '@moult/service';
 import { onTestFinished, vi } from 'vitest';
 import type { AwsAnswers } from './aws-clients.js';
@@ -145,7 +145,7 @@ export class FailingAccount extends BackupAccount {
     return state === 'running' && isReachable;
   }
 
-  protected override observeMember(seen: MemberSeen): MemberSeen {
+  protected override observeMember(seen: ObservedMember): ObservedMember {
     const { isServing, isReachable } = this.findMachine(seen.node);
     if (this.isSlow || !isServing || !isReachable || seen.answer.kind === 'silent')
       return { ...seen, answer: { kind: 'silent', because: 'no response' } };

@@ -1,4 +1,4 @@
-import type { MemberSeen, ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedMember, ObservedService } from '@moult/rolling-upgrade/internal';
 import { requireCapability, type ServiceDefinition } from '@moult/service';
 import { onTestFinished, vi } from 'vitest';
 import { SshPools } from '../provisioned/engine/open-cluster.js';
@@ -99,17 +99,17 @@ function withMembers(service: ServiceDefinition, lost: string | undefined): Serv
     sentinel: 'unread',
     digest: 'same',
   } as const;
-  const member = (node: string): MemberSeen => ({
+  const member = (node: string): ObservedMember => ({
     node,
     at: Date.now(),
     answer: node === lost ? { kind: 'silent', because: 'no instance' } : healthy,
   });
-  const look = (): Promise<ServiceSeen> =>
+  const observe = (): Promise<ObservedService> =>
     Promise.resolve({ members: voters.map(member), guard: { kind: 'not-needed' }, unsafe: [] });
   const { sharedSecret: _, ...provisioning } = requireCapability(service, 'provisioning');
   return {
     ...service,
-    observer: () => ({ look }),
+    observer: () => ({ look: observe }),
     provisioning: { ...provisioning, operatorSecrets: [], ensureSecrets: () => Promise.resolve() },
   };
 }

@@ -1,5 +1,5 @@
 import { done, type MemberAnswer } from '@moult/rolling-upgrade';
-import type { Outcome, ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { Outcome, ObservedService } from '@moult/rolling-upgrade/internal';
 import type { ExitCode, Finalization } from '@moult/service';
 import { runRecordsOf } from '../adopted/managed-adopted.js';
 import type { Confirm } from '../rollout/confirm-write-loss.js';
@@ -24,7 +24,7 @@ interface TestService {
   deadlineMs: number;
   /** Overrides of what the member `kv-2` reports; `silent` makes it unreachable. */
   fault: Partial<MemberAnswer> | 'silent';
-  unsafe: ServiceSeen['unsafe'];
+  unsafe: ObservedService['unsafe'];
 }
 
 /** A simulated adopted cluster of a service whose upgrades need finalization. */
@@ -56,14 +56,14 @@ export async function finalizableCluster(): Promise<FinalizableCluster> {
     unsafe: [],
   };
   const definition = { ...adoptable.etcd, finalization: finalizationOf(service) };
-  const look = async (nodes: readonly string[]): Promise<ServiceSeen> =>
-    withFaults(await opened.look.driver.look(nodes), service);
+  const observe = async (nodes: readonly string[]): Promise<ObservedService> =>
+    withFaults(await opened.observationPorts.driver.look(nodes), service);
   const session = {
     account: { ...account, services: [{ name: cluster.service, load: () => Promise.resolve(definition) }] },
     cluster,
     opened: {
       ...opened,
-      look: { ...opened.look, driver: { look } },
+      look: { ...opened.observationPorts, driver: { look: observe } },
       connection: { ...opened.connection, nodes: cluster.nodes.map(({ name }) => name) },
     },
   };
@@ -112,7 +112,7 @@ function finalizationOf(service: TestService): Finalization {
   };
 }
 
-function withFaults(seen: ServiceSeen, { fault, unsafe }: TestService): ServiceSeen {
+function withFaults(seen: ObservedService, { fault, unsafe }: TestService): ObservedService {
   const members = seen.members.map((member) => {
     if (member.node !== 'kv-2' || member.answer.kind === 'silent') return member;
     const silence = { kind: 'silent', because: 'timeout' } as const;

@@ -6,7 +6,7 @@ import {
   requireCapability,
 } from '@moult/service';
 import { restore, type RestoreRequest } from '../backup/restore.js';
-import { access } from '../provisioned/commands/access.js';
+import { manageAccess } from '../provisioned/commands/access.js';
 import { type ClusterSession, secretsOf } from '../provisioned/session/cluster-session.js';
 import { FailingAccount } from './failing-account.js';
 import { newest, takeBackup } from './recovery-setup.js';
@@ -85,7 +85,7 @@ export class LoginCluster extends FailingAccount {
 
   async issue(name: string, prefix: string | null = null): Promise<void> {
     this.#tick();
-    await access(
+    await manageAccess(
       this.session,
       { does: 'issue', wanted: { name, prefix, days: 1 }, folder: undefined },
       dialog,
@@ -93,7 +93,7 @@ export class LoginCluster extends FailingAccount {
   }
 
   async end(name: string): Promise<void> {
-    await access(this.session, { does: 'end', name }, dialog);
+    await manageAccess(this.session, { does: 'end', name }, dialog);
   }
 
   /** Issues a login as an older Moult did, which kept no journal. */

@@ -1,7 +1,7 @@
 import { manageBackups } from '../backup/backup.js';
 import type { RestoreRequest } from '../backup/restore.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
-import { clusterStatus } from '../rollout/status.js';
+import { printClusterStatus } from '../rollout/status.js';
 import { FailingAccount } from './failing-account.js';
 
 /** The nodes of a {@link FailingAccount}. */
@@ -48,7 +48,7 @@ export async function createAccount(...now: (number | null)[]): Promise<FailingA
 /** The command that `status` advises. */
 export async function readNext({ session }: FailingAccount): Promise<string | undefined> {
   const said: string[] = [];
-  await clusterStatus(
+  await printClusterStatus(
     await readProvisioned({ ...session, say: (line) => void said.push(line) }),
     () => undefined,
   );

@@ -3,7 +3,7 @@ import * as publicAws from '@moult/aws';
 import * as aws from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { Ports } from '@moult/rolling-upgrade';
-import { defaultSettings, type VolumeSeen } from '@moult/rolling-upgrade/internal';
+import { defaultSettings, type ObservedVolume } from '@moult/rolling-upgrade/internal';
 import type { Hands, Scenario } from '@moult/rolling-upgrade/simulator';
 import { MemoryJournal } from '@moult/rolling-upgrade/testing';
 import { basename } from 'node:path/posix';
@@ -48,7 +48,7 @@ interface VolumeFilter {
 
 function matchesVolume(
   { Name, Values }: VolumeFilter,
-  { id, history }: Pick<VolumeSeen, 'history' | 'id'>,
+  { id, history }: Pick<ObservedVolume, 'history' | 'id'>,
 ): boolean {
   if (Name === 'tag-key') return Values.includes(aws.tagKeys.initialised) && history === 'initialised';
   if (Name === 'volume-id') return Values.includes(id);

@@ -93,7 +93,7 @@ export class SimulatedReleases {
         settings: simulatedSettings,
       },
       release: this.#buildRelease(release.slice(-1)),
-      typed: commandHints(release, name, 'bin', { variables: {}, flags: {}, args }),
+      hints: commandHints(release, name, 'bin', { variables: {}, flags: {}, args }),
       interrupts: {
         ...account.session.interrupts,
         first: signal,

@@ -1,7 +1,7 @@
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import type { Entry, Plan } from '@moult/rolling-upgrade/internal';
 import { type ClusterSession, recordsOf, runnerOf } from '../provisioned/session/cluster-session.js';
-import { currentRun, newRun } from '../operations/current-run.js';
+import { observeCurrentRun, newRun } from '../operations/current-run.js';
 
 /** Stores the journal of an upgrade that has set its guard, and halted before the first node. */
 export async function recordHaltedRun(session: ClusterSession): Promise<Plan> {
@@ -19,7 +19,7 @@ export async function recordRun(session: ClusterSession, entries: readonly Entry
   const { journal } = newRun(runnerOf(session), records, {
     intent: 'upgrade',
     release: session.release.name,
-    after: await currentRun(records),
+    after: await observeCurrentRun(records),
   });
   for (const entry of entries) await journal.append(entry);
 }

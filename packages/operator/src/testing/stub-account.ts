@@ -16,7 +16,7 @@ export function stubAccount(
   const clients = awsClients({}, store);
   const spies = [
     vi.spyOn(publicAws, 'newClients').mockReturnValue(clients),
-    vi.spyOn(aws, 'callerIdentity').mockResolvedValue({ account: '123456789012' } as never),
+    vi.spyOn(aws, 'readCallerIdentity').mockResolvedValue({ account: '123456789012' } as never),
     vi.spyOn(stateBucket, 'requireBucket').mockResolvedValue(),
   ];
   onTestFinished(() => {
@@ -28,7 +28,7 @@ export function stubAccount(
     options: { cloud: 'aws' },
     environment: {},
     services: [],
-    typed: commandHints('cluster', 'status', 'bin'),
+    hints: commandHints('cluster', 'status', 'bin'),
     frontend: { ...processFrontend(), folder, say: (line) => void said.push(line) },
   };
 }

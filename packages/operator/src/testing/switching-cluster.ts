@@ -1,5 +1,5 @@
 import { done, type MemberAnswer, type ServiceDriver } from '@moult/rolling-upgrade';
-import type { Outcome, ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { Outcome, ObservedService } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection, ExitCode, ServiceDefinition } from '@moult/service';
 import type { SwitchoverResult } from '../cluster/api.js';
 import type { OperationScope } from '../operations/with-operation.js';
@@ -16,7 +16,7 @@ const nodes = ['kv-1', 'kv-2', 'kv-3'];
 export type Faults = Record<string, Partial<MemberAnswer> | 'silent'>;
 
 /** An observation of three members that are healthy and have the same data, apart from `faults`. */
-export function buildMembersSeen(leader: string | null, faults: Faults = {}): ServiceSeen {
+export function buildObservedService(leader: string | null, faults: Faults = {}): ObservedService {
   const healthy = { healthy: true, version: '1', leader, voters: nodes, appliedIndex: 1_000, digest: 'same' };
   const members = nodes.map((node) => {
     const fault = faults[node];
@@ -71,14 +71,14 @@ export class SwitchingCluster {
       service: this.#buildService(),
       connection: { nodes } as unknown as ClusterConnection,
       clock: { now: () => this.now, sleep },
-      observe: () => Promise.resolve(buildMembersSeen(this.leader, this.faults)),
+      observe: () => Promise.resolve(buildObservedService(this.leader, this.faults)),
     };
     return switchOver(cluster, { node, confirm, answer: (result) => void (this.result = result) });
   }
 
   #buildService(): ServiceDefinition {
     const { service } = this.#session.release;
-    const base = service.rules(buildMembersSeen(null), '');
+    const base = service.rules(buildObservedService(null), '');
     const rules = { ...base, traits: { ...base.traits, leadership: 'transfer' } } as const;
     const transferLeadership = async (_from: string, to: string): Promise<Outcome> => {
       this.requests.push(to);

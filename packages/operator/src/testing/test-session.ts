@@ -124,7 +124,7 @@ export function testSession(ec2: EC2Client): {
     stateBucket: 'moult-state',
     lifetime: { kind: 'lasting' },
     login: () => Promise.resolve({ kind: 'agent', socket: '/nowhere' }),
-    seenAs: () => Promise.reject(new Error('nobody is asked')),
+    findSourceAddress: () => Promise.reject(new Error('nobody is asked')),
     folder,
     say: (line: string) => void said.push(line),
     interrupts: {
@@ -133,7 +133,7 @@ export function testSession(ec2: EC2Client): {
       wish: () => 'none',
     },
     holder: 'ada',
-    typed: commandHints('infra-v1', 'plan', 'bin'),
+    hints: commandHints('infra-v1', 'plan', 'bin'),
     now: () => new Date(),
   } as unknown as ClusterSession;
   return { session, specs, said };

@@ -1,4 +1,9 @@
-import type { MemberProblem, MemberSeen, ProblemKind, UnsafeSetting } from '@moult/rolling-upgrade/internal';
+import type {
+  MemberProblem,
+  ObservedMember,
+  ProblemKind,
+  UnsafeSetting,
+} from '@moult/rolling-upgrade/internal';
 import { vi } from 'vitest';
 import { SimulatedOperator } from './simulated-operator.js';
 
@@ -32,12 +37,12 @@ export function createCluster(
   vi.spyOn(operator.scenario, 'hands').mockImplementation((faults) => {
     const hands = createHands(faults);
     const observe = hands.ports.driver.look.bind(hands.ports.driver);
-    const look: typeof observe = async (names, ...rest) => {
+    const inspect: typeof observe = async (names, ...rest) => {
       const seen = await observe(names, ...rest);
       const members = seen.members.map((one) => ({ ...one, answer: toAnswer(cluster, one) }));
       return { ...seen, unsafe, members };
     };
-    Object.assign(hands.ports.driver, { look });
+    Object.assign(hands.ports.driver, { look: inspect });
     return hands;
   });
   return cluster;
@@ -45,8 +50,8 @@ export function createCluster(
 
 function toAnswer(
   { down, running, denied }: TroubledCluster,
-  { node, answer }: MemberSeen,
-): MemberSeen['answer'] {
+  { node, answer }: ObservedMember,
+): ObservedMember['answer'] {
   if (denied.has(node)) return { kind: 'silent', because: 'wrong password', heard: 'no-rights' };
   if (down[node]?.length === 0) return { kind: 'silent', because: 'timeout' };
   if (down[node] !== undefined) return { kind: 'silent', because: 'refused', problems: down[node] };

@@ -1,7 +1,7 @@
 import { PassThrough } from 'node:stream';
 import { expect, test, vi } from 'vitest';
 import type { Dial } from '@moult/service';
-import { dialAnyMember, dialMember, leaderPosition } from './dial-member.js';
+import { dialAnyMember, dialMember, findLeaderPosition } from './dial-member.js';
 
 const taking = (): Dial => vi.fn(() => Promise.resolve(new PassThrough()));
 const refusing = (because: string): Dial => vi.fn(() => Promise.reject(new Error(because)));
@@ -61,7 +61,7 @@ test('of two members that claim to lead, the one in the higher term is the leade
       node: `n${String(at)}`,
       answer: { kind: 'answered', leader, term },
     }));
-    return leaderPosition({ look: () => Promise.resolve({ members } as never) }, []);
+    return findLeaderPosition({ look: () => Promise.resolve({ members } as never) }, []);
   };
   expect(await position(['n0', 4], ['n2', 5], ['n2', 5])).toBe(2);
   expect(await position(['n0', 6], ['n0', 6], ['n2', 5])).toBe(0);

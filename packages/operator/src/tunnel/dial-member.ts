@@ -14,10 +14,10 @@ const takenMs = 5_000;
 export function dialMember(find: () => Promise<Dial>): Dial {
   let known: Dial | undefined;
   return async () => {
-    const taken = known === undefined ? null : await timely(known).catch(() => null);
+    const taken = known === undefined ? null : await dialWithinDeadline(known).catch(() => null);
     if (taken !== null) return taken;
     const found = await find();
-    const stream = await timely(found);
+    const stream = await dialWithinDeadline(found);
     known = found;
     return stream;
   };
@@ -53,7 +53,7 @@ export function dialLeader(members: readonly Dial[], findLeader: () => Promise<n
 }
 
 /** The index in `nodes` of the member that reports itself as the leader, or -1. If two do, the one with the higher term wins. */
-export async function leaderPosition(
+export async function findLeaderPosition(
   observer: Pick<ServiceDriver, 'look'>,
   nodes: readonly string[],
 ): Promise<number> {
@@ -64,7 +64,7 @@ export async function leaderPosition(
   return claims.toSorted((one, other) => other.term - one.term)[0]?.position ?? -1;
 }
 
-function timely(dial: Dial): Promise<Duplex> {
+function dialWithinDeadline(dial: Dial): Promise<Duplex> {
   return withTimeout(dial(), {
     limitMs: takenMs,
     because: () => 'the machine does not answer',

@@ -13,7 +13,7 @@ export interface SecretFiles extends AsyncDisposable {
  * Writes secrets, by name, to a new folder that only its owner can open. The folder is removed on disposal or on process exit, for example after an
  * uncaught error.
  */
-export async function secretFiles(
+export async function writeSecretFiles(
   textsIn: (folder: string) => Readonly<Record<string, string>>,
 ): Promise<SecretFiles> {
   // mkdtemp(3) creates the folder with mode 0700, so only its owner can open it.

@@ -6,7 +6,7 @@ import { programVariables, shellLines } from './client-variables.js';
 import { dialLeader } from './dial-member.js';
 import { openTunnels } from './open-tunnels.js';
 import { runInside } from './run-inside.js';
-import { secretFiles } from './secret-files.js';
+import { writeSecretFiles } from './secret-files.js';
 
 /** The cluster that local clients connect to. */
 export interface TunnelTarget {
@@ -51,7 +51,7 @@ export async function withTunnel(
 ): Promise<number> {
   const routes = client.addresses === 'leader' ? [dialLeader(members, findLeader), ...members] : members;
   await using tunnels = await openTunnels(routes, client.addresses, say);
-  await using files = await secretFiles(
+  await using files = await writeSecretFiles(
     (folder) => client.settings(tunnels.addresses, secrets, folder).files,
   );
   const settings = client.settings(tunnels.addresses, secrets, files.folder);

@@ -24,7 +24,9 @@ export const etcdPort = 2379;
  * Returns a factory of clients for the nodes' etcd members. They use TLS if a CA is given, and share one login.
  * @throws {CommandFailed} (1) if a certificate file cannot be read.
  */
-export async function localEtcdClients(connection: ClusterConnection): Promise<(node: string) => EtcdClient> {
+export async function createLocalEtcdClients(
+  connection: ClusterConnection,
+): Promise<(node: string) => EtcdClient> {
   const secrets = await connection.secrets();
   const tls = await readTls(secrets);
   const [name, password = ''] = [secrets.get('etcdUser'), secrets.get('etcdPassword')];

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { until } from '@moult/member-fixture';
+import { pollUntil } from '@moult/member-fixture';
 import type { MemberAnswer, ServiceDriver } from '@moult/rolling-upgrade';
 import type { MemberSilence } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection, Dial } from '@moult/service';
@@ -81,7 +81,7 @@ test('no member is healthy without etcd, although failsafe mode keeps the primar
   expect(await healthy(driver)).toBe(3);
   await Promise.all(cluster.members.map((member) => member.freezeEtcd()));
   const frozenAt = Date.now();
-  await until('no healthy member', async () => ((await healthy(driver)) === 0 ? true : null));
+  await pollUntil('no healthy member', async () => ((await healthy(driver)) === 0 ? true : null));
   process.stdout.write(`no healthy member after ${String(Date.now() - frozenAt)} ms\n`);
   expect(await primary.client.patroni({ deadlineMs: 10_000 })).toMatchObject({ failsafe: true });
   await primary.client.writeKey({ key: 'still', value: 'writable' }, { deadlineMs: 10_000 });

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
-import type { MemberSeen, ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedMember, ObservedService } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection } from '@moult/service';
 import { expect, onTestFinished, test } from 'vitest';
 import { adoptedRules } from '../driver/rules.js';
@@ -69,12 +69,12 @@ async function connectionTo(states: readonly Etcd[], voters = 3): Promise<Cluste
   };
 }
 
-async function observer(states: readonly Etcd[], voters?: number): Promise<() => Promise<ServiceSeen>> {
+async function observer(states: readonly Etcd[], voters?: number): Promise<() => Promise<ObservedService>> {
   const driver = withLocalEtcd(fakeCluster({ adopted: true }).driver, await connectionTo(states, voters));
   return () => driver.look(nodes);
 }
 
-const healthOf = ({ answer }: MemberSeen): boolean | string =>
+const healthOf = ({ answer }: ObservedMember): boolean | string =>
   answer.kind === 'answered' ? answer.healthy : (answer.heard ?? 'silent');
 
 test.each<[readonly Etcd[], readonly (boolean | string)[]]>([
@@ -110,10 +110,10 @@ test.each<[readonly Etcd[], readonly (boolean | string)[]]>([
 
 test('etcd that has stopped on all nodes is not mistaken for etcd that runs elsewhere', async () => {
   const states: Etcd[] = ['healthy', 'healthy', 'healthy'];
-  const look = await observer(states);
-  await look();
+  const observe = await observer(states);
+  await observe();
   states.fill('none');
-  expect((await look()).members.map(healthOf)).toEqual([false, false, false]);
+  expect((await observe()).members.map(healthOf)).toEqual([false, false, false]);
 });
 
 test('the driver refuses etcd that also has members on other instances', async () => {

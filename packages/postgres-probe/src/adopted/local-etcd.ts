@@ -1,11 +1,11 @@
 import { judge, look } from '@moult/etcd-probe';
-import { type ClusterSeen, describeMemberReason, type EtcdClient } from '@moult/etcd-probe/internal';
+import { type ClusterObservation, describeMemberReason, type EtcdClient } from '@moult/etcd-probe/internal';
 import { answersOf } from '@moult/member-probe';
 import { memberDeadlineMs, reasonOf } from '@moult/member-probe/internal';
 import type { ServiceDriver } from '@moult/rolling-upgrade';
-import type { MemberSeen, ServiceSeen, UnsafeSetting } from '@moult/rolling-upgrade/internal';
+import type { ObservedMember, ObservedService, UnsafeSetting } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection } from '@moult/service';
-import { etcdPort, etcdVariables, localEtcdClients } from './etcd-client.js';
+import { etcdPort, etcdVariables, createLocalEtcdClients } from './etcd-client.js';
 
 /** Why a node does not count as healthy although its PostgreSQL may be. */
 export interface EtcdProblem {
@@ -52,7 +52,7 @@ export class LocalEtcd {
       const found = await Promise.all(nodes.map((node) => this.#runsEtcd(node)));
       if (!found.includes(true))
         return { problems: found.filter((one) => typeof one !== 'boolean'), unsafe: [], cautions: [] };
-      this.#clients = localEtcdClients(this.#connection);
+      this.#clients = createLocalEtcdClients(this.#connection);
     }
     const deadlineMs = memberDeadlineMs(this.#connection);
     return judgeLocalEtcd(await look(nodes.map(await this.#clients), { now, deadlineMs, hashes: 'no' }));
@@ -71,7 +71,7 @@ export class LocalEtcd {
 }
 
 /** Evaluates the etcd members of all nodes, which are labelled with the nodes' names. Pure. */
-function judgeLocalEtcd(seen: ClusterSeen): EtcdFindings {
+function judgeLocalEtcd(seen: ClusterObservation): EtcdFindings {
   const { members, voters, versions } = judge(seen);
   const isUnreachable = answersOf(seen).length === 0;
   const problems = seen.members.flatMap(({ label: node, answer }, index): readonly EtcdProblem[] => {
@@ -111,7 +111,7 @@ export function withLocalEtcd(driver: ServiceDriver, connection: ClusterConnecti
   };
 }
 
-function merge(seen: ServiceSeen, { problems, unsafe, cautions }: EtcdFindings): ServiceSeen {
+function merge(seen: ObservedService, { problems, unsafe, cautions }: EtcdFindings): ObservedService {
   return {
     ...seen,
     members: seen.members.map((member) =>
@@ -126,7 +126,7 @@ function merge(seen: ServiceSeen, { problems, unsafe, cautions }: EtcdFindings):
 }
 
 /** Marks a member as unhealthy but still reachable, so that a primary whose etcd is down is never stopped without a switchover. */
-function withProblem(member: MemberSeen, problem: EtcdProblem | undefined): MemberSeen {
+function withProblem(member: ObservedMember, problem: EtcdProblem | undefined): ObservedMember {
   if (problem === undefined || member.answer.kind === 'silent') return member;
   if (problem.isDenied === true)
     return { ...member, answer: { kind: 'silent', because: problem.because, heard: 'no-rights' } };

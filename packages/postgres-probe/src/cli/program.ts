@@ -20,8 +20,8 @@ export function runProgram(
     description: 'Checks the health of a PostgreSQL cluster under Patroni by querying each member directly.',
     defaultPort,
     options: ownOptions,
-    connect: async (typed) => {
-      const clients = await connect(typed, variables);
+    connect: async (flags) => {
+      const clients = await connect(flags, variables);
       return 'kind' in clients ? clients : throughLeader(clients);
     },
     // Checking indexes is expensive, so `check` does it and `watch` does not.

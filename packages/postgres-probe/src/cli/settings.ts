@@ -36,7 +36,7 @@ export async function connect(
     );
   const tls = await readTls(options);
   if ('kind' in tls) return tls;
-  const password = await passwordOf(options['passwordFile'], variables);
+  const password = await resolvePassword(options['passwordFile'], variables);
   if ('kind' in password) return password;
   const login = { user: options['user'] ?? variables.PGUSER ?? 'postgres', ...password };
   const database = { ...login, port, database: options['database'] ?? 'postgres' };
@@ -54,7 +54,7 @@ function readPort(text: string): number | Bad {
   return port > 0 && port < 65_536 ? port : bad(`--postgres-port "${text}" is not a port`);
 }
 
-async function passwordOf(
+async function resolvePassword(
   file: string | undefined,
   { PGPASSWORD: password }: Variables,
 ): Promise<{ readonly password?: string } | Bad> {

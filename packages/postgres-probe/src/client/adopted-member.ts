@@ -2,7 +2,7 @@ import { type CallOptions, httpTransport } from '@moult/member-probe';
 import { type Dial, memberDeadlineMs } from '@moult/member-probe/internal';
 import type { ClusterConnection } from '@moult/service';
 import { postgresClient, type PostgresClient } from './client.js';
-import { checkWriteAccess, type PatroniAccess, patroniMembers, patroniStatus } from './patroni.js';
+import { checkWriteAccess, type PatroniAccess, readPatroniMembers, readPatroniStatus } from './patroni.js';
 import type { DatabaseAccess } from './session.js';
 import { preferTls } from './tunnel-tls.js';
 
@@ -14,7 +14,10 @@ export const memberVariables = {
 } as const;
 
 /** The REST API of an adopted node's Patroni. */
-export async function adoptedPatroni(connection: ClusterConnection, node: string): Promise<PatroniAccess> {
+export async function resolveAdoptedPatroni(
+  connection: ClusterConnection,
+  node: string,
+): Promise<PatroniAccess> {
   if (connection.adopted === undefined) throw new Error('the cluster is not adopted');
   const { address, ...options } = await connection.adopted.endpoint(node);
   const secrets = await connection.secrets();
@@ -27,7 +30,10 @@ export async function adoptedPatroni(connection: ClusterConnection, node: string
 }
 
 /** An adopted node's PostgreSQL, on the node's loopback interface, at the port that Patroni publishes. */
-export async function adoptedDatabase(connection: ClusterConnection, node: string): Promise<DatabaseAccess> {
+export async function resolveAdoptedDatabase(
+  connection: ClusterConnection,
+  node: string,
+): Promise<DatabaseAccess> {
   const password = connection.adopted?.login?.secret;
   return {
     host: node,
@@ -41,10 +47,13 @@ export async function adoptedDatabase(connection: ClusterConnection, node: strin
 }
 
 /** A client of an adopted node. */
-export async function adoptedMember(connection: ClusterConnection, node: string): Promise<PostgresClient> {
-  const patroni = await adoptedPatroni(connection, node);
+export async function connectToAdoptedMember(
+  connection: ClusterConnection,
+  node: string,
+): Promise<PostgresClient> {
+  const patroni = await resolveAdoptedPatroni(connection, node);
   const { writable } = knownOf(connection);
-  const database = await adoptedDatabase(connection, node);
+  const database = await resolveAdoptedDatabase(connection, node);
   const client = postgresClient({ patroni, deadlineMs: patroni.deadlineMs, database });
   return {
     ...client,
@@ -63,7 +72,7 @@ function dialOf(connection: ClusterConnection, node: string): Dial {
   const { dials } = knownOf(connection);
   let port: number | undefined;
   const connect: Dial = async (signal) => {
-    port ??= await publishedPort(await adoptedPatroni(connection, node), { signal });
+    port ??= await readPublishedPort(await resolveAdoptedPatroni(connection, node), { signal });
     return preferTls(await (await connection.forward(node, port))(), signal);
   };
   const dial = dials.get(node) ?? Object.assign(connect, { isStable: true } as const);
@@ -71,10 +80,10 @@ function dialOf(connection: ClusterConnection, node: string): Dial {
   return dial;
 }
 
-async function publishedPort(patroni: PatroniAccess, options: CallOptions): Promise<number> {
+async function readPublishedPort(patroni: PatroniAccess, options: CallOptions): Promise<number> {
   const [{ name }, members] = await Promise.all([
-    patroniStatus(patroni, options),
-    patroniMembers(patroni, options),
+    readPatroniStatus(patroni, options),
+    readPatroniMembers(patroni, options),
   ]);
   const address = members.find((one) => one.name === name)?.address;
   if (address === undefined) throw new Error(`Patroni does not list ${name} as a member`);

@@ -9,15 +9,15 @@ import {
   type ClusterSettings,
   type ListedMember,
   type PatroniAccess,
-  patroniMembers,
-  patroniSettings,
+  readPatroniMembers,
+  readPatroniSettings,
   type PatroniStatus,
-  patroniStatus,
+  readPatroniStatus,
   switchOver,
 } from './patroni.js';
 import { testRequirements } from './requirements.js';
 import { prepareDatabases } from './safe-reads.js';
-import { type DatabaseAccess, inSession, type SessionOptions } from './session.js';
+import { type DatabaseAccess, runInSession, type SessionOptions } from './session.js';
 import { type DatabaseStatus, readStatus } from './status.js';
 
 /** How to reach one member's PostgreSQL and the Patroni that manages it. */
@@ -81,13 +81,13 @@ export function postgresClient({
     label,
     status: (more = {}) => {
       const options = shared('status', more);
-      return inSession(database, options, (session) => readStatus(session, options));
+      return runInSession(database, options, (session) => readStatus(session, options));
     },
     order: (name, { passed = new Set<number>(), onIndex, ...more } = {}) => {
       const options = about(`order of indexes in ${name}`, more);
       return readOrder(
         (moreMs, work) =>
-          inSession(
+          runInSession(
             { ...database, database: name },
             { ...options, deadlineMs: options.deadlineMs + moreMs },
             work,
@@ -98,21 +98,21 @@ export function postgresClient({
     },
     prepareOrderChecks: (more = {}) =>
       prepareDatabases((work, name = database.database) =>
-        inSession({ ...database, database: name }, about(`index checks of ${name}`, more), work),
+        runInSession({ ...database, database: name }, about(`index checks of ${name}`, more), work),
       ),
-    orderSeconds: (more = {}) => inSession(database, shared('index check', more), readCheckSeconds),
-    logicalSlots: (more = {}) => inSession(database, shared('logical slots', more), readLogicalSlots),
+    orderSeconds: (more = {}) => runInSession(database, shared('index check', more), readCheckSeconds),
+    logicalSlots: (more = {}) => runInSession(database, shared('logical slots', more), readLogicalSlots),
     requirements: (more = {}) =>
       testRequirements((work, name = database.database) =>
-        inSession({ ...database, database: name }, about(`libraries of ${name}`, more), work),
+        runInSession({ ...database, database: name }, about(`libraries of ${name}`, more), work),
       ),
-    patroni: (more = {}) => patroniStatus(api, more),
-    members: (more = {}) => patroniMembers(api, more),
-    settings: (more = {}) => patroniSettings(api, more),
+    patroni: (more = {}) => readPatroniStatus(api, more),
+    members: (more = {}) => readPatroniMembers(api, more),
+    settings: (more = {}) => readPatroniSettings(api, more),
     changeSettings: (change, more = {}) => changeSettings(api, change, more),
     switchOver: (names, more = {}) => switchOver(api, names, more),
     readKeys: (prefix, more = {}) =>
-      inSession(database, shared('keys', more), (session) => readKeys(session, prefix)),
+      runInSession(database, shared('keys', more), (session) => readKeys(session, prefix)),
     writeKey: (write, more = {}) => writeKey(database, write, shared('write', more)),
     writeKeyOnce: (write, more = {}) => writeKeyOnce(database, write, shared('write', more)),
     deleteKey: (key, more = {}) => deleteKey(database, key, shared('delete', more)),

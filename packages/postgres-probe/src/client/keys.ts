@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
-import { type DatabaseAccess, inSession, type Session, type SessionOptions } from './session.js';
+import { type DatabaseAccess, runInSession, type Session, type SessionOptions } from './session.js';
 
 /** A row of the table `moult.keys`. */
 export interface KeyValue {
@@ -22,7 +22,7 @@ export function writeKey(
   { key, value }: Pick<KeyValue, 'key' | 'value'>,
   options: SessionOptions,
 ): Promise<void> {
-  return changing(access, options, async (query) => {
+  return runChange(access, options, async (query) => {
     await query(
       `insert into moult.keys (key, value) values ($1, $2)
        on conflict (key) do update set value = excluded.value, position = excluded.position`,
@@ -37,7 +37,7 @@ export function writeKeyOnce(
   { key, value }: Pick<KeyValue, 'key' | 'value'>,
   options: SessionOptions,
 ): Promise<KeyValue | null> {
-  return changing(access, options, async (query) => {
+  return runChange(access, options, async (query) => {
     await query('insert into moult.keys (key, value) values ($1, $2) on conflict do nothing', [key, value]);
     const [row] = rows.parse(await query(`select ${columns} from moult.keys where key = $1`, [key]));
     return row ?? null;
@@ -46,7 +46,7 @@ export function writeKeyOnce(
 
 /** Deletes a key. A missing key is not an error. */
 export function deleteKey(access: DatabaseAccess, key: string, options: SessionOptions): Promise<void> {
-  return changing(access, options, async (query) => {
+  return runChange(access, options, async (query) => {
     await query('delete from moult.keys where key = $1', [key]);
   });
 }
@@ -64,14 +64,14 @@ export async function readKeys({ query }: Session, prefix: string): Promise<read
  * Runs a change, and terminates its backend if the call fails. A commit that waits for a synchronous standby keeps its connection after the
  * client has left, so a few minutes of retries would exhaust max_connections.
  */
-async function changing<T>(
+async function runChange<T>(
   access: DatabaseAccess,
   options: SessionOptions,
   change: (query: Session['query']) => Promise<T>,
 ): Promise<T> {
   const waits: { pid: number | null } = { pid: null };
   try {
-    return await inSession(access, options, async ({ query }) => {
+    return await runInSession(access, options, async ({ query }) => {
       const [{ pid, absent }] = begun.parse(
         await query(`select pg_backend_pid() as pid, to_regclass('moult.keys') is null as absent`),
       );
@@ -101,7 +101,7 @@ const terminateMs = 10_000;
 
 async function endSession(access: DatabaseAccess, pid: number, { asked }: SessionOptions): Promise<void> {
   // Ignore errors: the session may have ended already, or the member may be down.
-  const ending = inSession(access, { deadlineMs: terminateMs, asked }, ({ query }) =>
+  const ending = runInSession(access, { deadlineMs: terminateMs, asked }, ({ query }) =>
     query('select pg_terminate_backend($1)', [pid]),
   ).catch(() => undefined);
   await Promise.race([ending, sleep(closeMs, undefined, { ref: false })]);

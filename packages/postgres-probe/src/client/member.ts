@@ -1,8 +1,8 @@
 import { etcdSecretNames } from '@moult/etcd-probe/internal';
 import { httpTransport } from '@moult/member-probe';
-import { memberDeadlineMs, secretOf } from '@moult/member-probe/internal';
+import { memberDeadlineMs, readSecret } from '@moult/member-probe/internal';
 import type { ClusterConnection } from '@moult/service';
-import { adoptedDatabase, adoptedMember } from './adopted-member.js';
+import { resolveAdoptedDatabase, connectToAdoptedMember } from './adopted-member.js';
 import { postgresClient, type PostgresClient } from './client.js';
 import type { PatroniAccess } from './patroni.js';
 import type { DatabaseAccess } from './session.js';
@@ -25,31 +25,34 @@ export const passwordNames = {
 } as const;
 
 /** How the superuser connects to a node's PostgreSQL. */
-export async function databaseAccess(reach: ClusterConnection, node: string): Promise<DatabaseAccess> {
-  if (reach.adopted !== undefined) return adoptedDatabase(reach, node);
+export async function resolveDatabaseAccess(reach: ClusterConnection, node: string): Promise<DatabaseAccess> {
+  if (reach.adopted !== undefined) return resolveAdoptedDatabase(reach, node);
   return {
     host: node,
     port: databasePort,
     user: 'postgres',
-    password: await secretOf(reach, passwordNames.superuser),
+    password: await readSecret(reach, passwordNames.superuser),
     database: 'postgres',
     // A database's owner could otherwise end every session before its first statement.
     options: '-c idle_session_timeout=0 -c idle_in_transaction_session_timeout=0',
-    tls: { ca: await secretOf(reach, etcdSecretNames.clientAuthority) },
+    tls: { ca: await readSecret(reach, etcdSecretNames.clientAuthority) },
     dial: await reach.forward(node, databasePort),
   };
 }
 
 /** A client of a node's PostgreSQL and Patroni. On Moult's images, both must have a certificate with the node's name. */
-export async function postgresMember(reach: ClusterConnection, node: string): Promise<PostgresClient> {
-  if (reach.adopted !== undefined) return adoptedMember(reach, node);
-  const [database, patroni] = await Promise.all([databaseAccess(reach, node), openPatroni(reach, node)]);
+export async function connectToPostgres(reach: ClusterConnection, node: string): Promise<PostgresClient> {
+  if (reach.adopted !== undefined) return connectToAdoptedMember(reach, node);
+  const [database, patroni] = await Promise.all([
+    resolveDatabaseAccess(reach, node),
+    openPatroni(reach, node),
+  ]);
   return postgresClient({ database, deadlineMs: patroni.deadlineMs, patroni });
 }
 
 /** Opens the way to Patroni on a node of a cluster that Moult created. */
 export async function openPatroni(reach: ClusterConnection, node: string): Promise<PatroniAccess> {
-  const tls = { ca: await secretOf(reach, etcdSecretNames.clientAuthority) };
+  const tls = { ca: await readSecret(reach, etcdSecretNames.clientAuthority) };
   const api = await reach.forward(node, patroniPort);
   return {
     deadlineMs: memberDeadlineMs(reach),
@@ -57,6 +60,6 @@ export async function openPatroni(reach: ClusterConnection, node: string): Promi
       { scheme: 'https', host: node, port: patroniPort },
       { tls, dial: api, label: node },
     ),
-    login: { name: 'operator', password: await secretOf(reach, passwordNames.api) },
+    login: { name: 'operator', password: await readSecret(reach, passwordNames.api) },
   };
 }

@@ -1,6 +1,6 @@
 import { aboutToSend, type CallOptions, parseAnswer, textOf, withinDeadline } from '@moult/member-probe';
 import {
-  type Asked,
+  type MemberRequest,
   maxRefusalBytes,
   type Transport,
   type TransportRequest,
@@ -108,7 +108,7 @@ export type ClusterSettings = Readonly<Record<string, unknown>>;
 const settings: z.ZodType<ClusterSettings> = z.record(z.string(), z.unknown());
 
 /** Reads a member's Patroni status. The health endpoints are not used, because they accept a replica that will never catch up. */
-export function patroniStatus(access: PatroniAccess, options: CallOptions): Promise<PatroniStatus> {
+export function readPatroniStatus(access: PatroniAccess, options: CallOptions): Promise<PatroniStatus> {
   return ask(access, { method: 'GET', path: '/patroni' }, options, own);
 }
 
@@ -133,7 +133,7 @@ export interface PatroniIdentity {
 }
 
 /** Identifies a Patroni of any version. */
-export function patroniIdentity(access: PatroniAccess, options: CallOptions): Promise<PatroniIdentity> {
+export function readPatroniIdentity(access: PatroniAccess, options: CallOptions): Promise<PatroniIdentity> {
   return ask(access, { method: 'GET', path: '/patroni' }, options, identity);
 }
 
@@ -150,7 +150,7 @@ export async function checkWriteAccess(access: PatroniAccess, options: CallOptio
 }
 
 /** Reads Patroni's member list. An absent member stays on it until its TTL expires. */
-export function patroniMembers(
+export function readPatroniMembers(
   access: PatroniAccess,
   options: CallOptions,
 ): Promise<readonly ListedMember[]> {
@@ -158,7 +158,7 @@ export function patroniMembers(
 }
 
 /** Reads Patroni's dynamic configuration. */
-export function patroniSettings(access: PatroniAccess, options: CallOptions): Promise<ClusterSettings> {
+export function readPatroniSettings(access: PatroniAccess, options: CallOptions): Promise<ClusterSettings> {
   return ask(access, { method: 'GET', path: '/config' }, options, settings);
 }
 
@@ -213,8 +213,8 @@ function exchange(
   { transport, login, deadlineMs }: PatroniAccess,
   { method, path, body }: Question,
   options: CallOptions,
-): Promise<{ readonly asked: Asked; readonly text: string }> {
-  const asked: Asked = { member: transport.label, question: `Patroni, ${method} ${path}` };
+): Promise<{ readonly asked: MemberRequest; readonly text: string }> {
+  const asked: MemberRequest = { member: transport.label, question: `Patroni, ${method} ${path}` };
   return withinDeadline(
     asked,
     { ...options, deadlineMs: options.deadlineMs ?? deadlineMs },

@@ -1,5 +1,5 @@
 import { MemberRefused } from '@moult/member-probe';
-import type { Asked, Heard } from '@moult/member-probe/internal';
+import type { MemberRequest, Heard } from '@moult/member-probe/internal';
 
 /** An error response from PostgreSQL. Codes: https://www.postgresql.org/docs/current/errcodes-appendix.html */
 export class PostgresRefused extends MemberRefused {
@@ -7,7 +7,7 @@ export class PostgresRefused extends MemberRefused {
   /** SQLSTATE, five characters. */
   readonly code: string;
 
-  constructor(asked: Asked, code: string, says: string) {
+  constructor(asked: MemberRequest, code: string, says: string) {
     super(asked, says);
     this.code = code;
   }
@@ -24,7 +24,7 @@ export class PatroniRefused extends MemberRefused {
   /** The HTTP status code. */
   readonly status: number;
 
-  constructor(asked: Asked, status: number, says: string) {
+  constructor(asked: MemberRequest, status: number, says: string) {
     super(asked, says, String(status));
     this.status = status;
   }

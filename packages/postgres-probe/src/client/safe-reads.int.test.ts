@@ -5,7 +5,7 @@ import { buildDisableSql } from '../service/automation.js';
 import { Cluster } from '../test-support/cluster.js';
 import type { Member } from '../test-support/member.js';
 import { readOrder } from './order.js';
-import { inSession } from './session.js';
+import { runInSession } from './session.js';
 
 let cluster: Cluster;
 let leader: Member;
@@ -23,7 +23,7 @@ function check({ before = '', change = 'select' } = {}) {
   const options = { asked: { member: 'leader', question: 'order' }, deadlineMs: 30_000 };
   return readOrder(
     (_, work) =>
-      inSession({ ...leader.access, database: 'shop' }, options, ({ query }) =>
+      runInSession({ ...leader.access, database: 'shop' }, options, ({ query }) =>
         work({
           query: async (text, values = []) => {
             if (!isChanged && [text, ...values].join().includes(before)) {

@@ -1,7 +1,7 @@
 import { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { aboutToSend, type CallOptions, withinDeadline } from '@moult/member-probe';
-import type { Asked, Dial, Tls } from '@moult/member-probe/internal';
+import type { MemberRequest, Dial, Tls } from '@moult/member-probe/internal';
 import { Client, type ClientConfig, DatabaseError } from 'pg';
 import { type Connection, disconnect, idleConnectionsOf } from './idle-connections.js';
 import { PostgresRefused } from './refusal.js';
@@ -32,7 +32,7 @@ export interface Session {
 
 /** The deadline of a session, and its description for error messages. */
 export interface SessionOptions extends CallOptions {
-  readonly asked: Asked;
+  readonly asked: MemberRequest;
   readonly deadlineMs: number;
   /** `yes` lets the session use and leave an open connection. Only for work that changes no setting of its session. */
   readonly shared?: 'yes';
@@ -42,7 +42,7 @@ export interface SessionOptions extends CallOptions {
  * Runs `work` on a connection that nothing else uses meanwhile, within the deadline. A shared one is kept for a later call, because a
  * login takes six round trips. PostgreSQL's own errors become `PostgresRefused`.
  */
-export function inSession<T>(
+export function runInSession<T>(
   access: DatabaseAccess,
   options: SessionOptions,
   work: (session: Session) => Promise<T>,
@@ -51,7 +51,7 @@ export function inSession<T>(
   const idle = options.shared === 'yes' ? idleConnectionsOf(access) : undefined;
   return withinDeadline(asked, options, async (signal) => {
     const kept = idle?.take();
-    const connection = kept ?? (await newConnection(access, asked, signal));
+    const connection = kept ?? (await openConnection(access, asked, signal));
     const { client, stream } = connection;
     const giveUp = (): void => {
       stream.destroy();
@@ -78,7 +78,11 @@ export function inSession<T>(
   });
 }
 
-async function newConnection(access: DatabaseAccess, asked: Asked, signal: AbortSignal): Promise<Connection> {
+async function openConnection(
+  access: DatabaseAccess,
+  asked: MemberRequest,
+  signal: AbortSignal,
+): Promise<Connection> {
   const stream = access.dial === undefined ? new Socket() : connected(await access.dial(signal));
   const connection = { client: new Client(configOf(access, asked, stream)), stream, isBroken: false };
   const markBroken = (): void => void (connection.isBroken = true);
@@ -87,7 +91,7 @@ async function newConnection(access: DatabaseAccess, asked: Asked, signal: Abort
   return connection;
 }
 
-function refusalIn(asked: Asked): (error: unknown) => never {
+function refusalIn(asked: MemberRequest): (error: unknown) => never {
   return (error) => {
     if (error instanceof DatabaseError) throw new PostgresRefused(asked, error.code ?? '', error.message);
     throw error;
@@ -96,7 +100,7 @@ function refusalIn(asked: Asked): (error: unknown) => never {
 
 function configOf(
   { host, port, user, password, database, options, tls }: DatabaseAccess,
-  asked: Asked,
+  asked: MemberRequest,
   stream: Duplex,
 ): ClientConfig {
   return {

@@ -1,14 +1,14 @@
-import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedService } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
 import type { ClusterSettings, ListedMember } from '../client/patroni.js';
-import type { MemberFacts } from '../gather/seen.js';
+import type { MemberFacts } from '../gather/observation.js';
 import { fakeCluster } from '../test-support/fake-cluster.js';
-import { factsOf } from '../test-support/seen.js';
+import { factsOf } from '../test-support/observations.js';
 
 const nodes = ['pg-1', 'pg-2', 'pg-3'];
 const { members, database, patroni } = factsOf('pg-1');
 
-function observe(primary: Partial<MemberFacts>, settings: ClusterSettings = {}): Promise<ServiceSeen> {
+function observe(primary: Partial<MemberFacts>, settings: ClusterSettings = {}): Promise<ObservedService> {
   const facts = (name: string): MemberFacts => ({ ...factsOf(name), ...(name === 'pg-1' ? primary : {}) });
   return fakeCluster({ adopted: true, facts, settings }).driver.look(nodes);
 }

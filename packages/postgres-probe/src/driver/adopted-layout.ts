@@ -1,7 +1,7 @@
 import type { MemberAnswer } from '@moult/rolling-upgrade';
 import type { UnsafeSetting } from '@moult/rolling-upgrade/internal';
 import { z } from 'zod';
-import type { MemberFacts } from '../gather/seen.js';
+import type { MemberFacts } from '../gather/observation.js';
 import { slotName } from '../health/judge-member.js';
 
 /**

@@ -1,4 +1,4 @@
-import { Ways } from '@moult/member-fixture';
+import { FaultyRoutes } from '@moult/member-fixture';
 import { driverConformance, type Subject } from '@moult/rolling-upgrade/conformance';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Cluster } from '../test-support/cluster.js';
@@ -12,7 +12,7 @@ describe('the postgres driver conforms, with a real cluster of 15.18 and Patroni
   beforeAll(async () => {
     cluster = await Cluster.start();
     const nodes = cluster.members.map(({ spec }) => spec.node);
-    const ways = new Ways();
+    const ways = new FaultyRoutes();
     const driver = postgresDriver({
       rules: postgresRules,
       nodes,

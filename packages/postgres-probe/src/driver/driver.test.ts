@@ -1,10 +1,10 @@
 import { leaseEnded } from '@moult/member-probe/internal';
-import type { MemberSeen, ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedMember, ObservedService } from '@moult/rolling-upgrade/internal';
 import { describe, expect, it } from 'vitest';
 import { PatroniRefused, PostgresRefused } from '../client/refusal.js';
-import type { MemberFacts } from '../gather/seen.js';
+import type { MemberFacts } from '../gather/observation.js';
 import { fakeCluster } from '../test-support/fake-cluster.js';
-import { factsOf } from '../test-support/seen.js';
+import { factsOf } from '../test-support/observations.js';
 
 const call = { token: 't', notAfter: 60_000 };
 const nodes = ['pg-1', 'pg-2', 'pg-3'];
@@ -66,8 +66,8 @@ describe('a change', () => {
   it('is not sent after the lease has expired, even between the read and the write', async () => {
     const late = fakeCluster({ now: () => 60_000 });
     expect(await late.driver.saveSnapshot('plan', 'pg-1', call)).toMatchObject({ kind: 'again' });
-    let looks = 0;
-    const frozen = fakeCluster({ now: () => ((looks += 1) > 1 ? 60_000 : 1_000) });
+    let observationCount = 0;
+    const frozen = fakeCluster({ now: () => ((observationCount += 1) > 1 ? 60_000 : 1_000) });
     const outcome = await frozen.driver.saveSnapshot('plan', 'pg-1', call);
     expect(outcome).toEqual({ kind: 'again', because: leaseEnded.message });
     expect([...late.changes, ...frozen.changes]).toEqual([]);
@@ -130,7 +130,7 @@ describe('the guard', () => {
 });
 
 describe('an observation', () => {
-  const answers = ({ members }: ServiceSeen): readonly MemberSeen['answer'][] =>
+  const answers = ({ members }: ObservedService): readonly ObservedMember['answer'][] =>
     members.map(({ answer }) => answer);
 
   it('counts lag in pages, and reports which members may lead', async () => {
@@ -260,7 +260,7 @@ describe('an observation', () => {
 });
 
 describe('with etcd for the leader lock on the same nodes', () => {
-  const vote = (away: string): { look: () => Promise<ServiceSeen> } => ({
+  const vote = (away: string): { look: () => Promise<ObservedService> } => ({
     look: () =>
       Promise.resolve({
         guard: { kind: 'not-needed' },

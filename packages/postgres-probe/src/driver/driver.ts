@@ -6,7 +6,7 @@ import type { PostgresClient } from '../client/client.js';
 import { PatroniRefused, PostgresRefused } from '../client/refusal.js';
 import { type GuardOutcome, restoreGuard, setGuard } from '../guard/guard.js';
 import { allowDeclaredPlugins, findPluginObstacle } from '../slots/output-plugins.js';
-import { postgresObserver, withVotes } from './look.js';
+import { postgresObserver, withVotes } from './observe.js';
 import type { PostgresDriverOptions } from './options.js';
 
 /** How many rounds of queries one health check of the cluster takes. They share one call's timeout. */

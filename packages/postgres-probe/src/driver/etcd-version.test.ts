@@ -1,13 +1,13 @@
-import type { MemberSeen, ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedMember, ObservedService } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
 import { warnOfEtcdVersion } from './etcd-version.js';
-import { withVotes } from './look.js';
+import { withVotes } from './observe.js';
 
 /** etcd members with these versions. Null is one that does not respond. */
-function listMembers(...versions: readonly (string | null)[]): MemberSeen[] {
+function listMembers(...versions: readonly (string | null)[]): ObservedMember[] {
   return versions.map((version, index) => {
     const answer = version === null ? { kind: 'silent' } : { kind: 'answered', version };
-    return { node: `pg-${String(index + 1)}`, at: 0, answer } as MemberSeen;
+    return { node: `pg-${String(index + 1)}`, at: 0, answer } as ObservedMember;
   });
 }
 
@@ -22,6 +22,6 @@ test('fixed and unknown versions get no warning', () => {
 });
 
 test('an observation has the warning about Patroni’s etcd', () => {
-  const own: ServiceSeen = { members: [], guard: { kind: 'unread' }, unsafe: [] };
+  const own: ObservedService = { members: [], guard: { kind: 'unread' }, unsafe: [] };
   expect(withVotes(own, { ...own, members: listMembers('3.5.16') }).cautions).toHaveLength(1);
 });

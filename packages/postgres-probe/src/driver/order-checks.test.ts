@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { fakeCluster } from '../test-support/fake-cluster.js';
-import { factsOf } from '../test-support/seen.js';
+import { factsOf } from '../test-support/observations.js';
 
 const nodes = ['pg-1', 'pg-2', 'pg-3'];
 

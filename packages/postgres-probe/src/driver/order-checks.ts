@@ -3,7 +3,7 @@ import type { MemberWork } from '@moult/rolling-upgrade/internal';
 import type { PostgresClient } from '../client/client.js';
 import type { OrderProgress } from '../client/order.js';
 import { orderOn } from '../gather/gather.js';
-import type { MemberFacts } from '../gather/seen.js';
+import type { MemberFacts } from '../gather/observation.js';
 
 type Order = NonNullable<MemberFacts['order']>;
 

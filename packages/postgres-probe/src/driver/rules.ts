@@ -1,5 +1,5 @@
 import type { ServiceRules } from '@moult/rolling-upgrade';
-import type { Ruling, WayBack } from '@moult/rolling-upgrade/internal';
+import type { Ruling, DowngradeQuery } from '@moult/rolling-upgrade/internal';
 
 /**
  * PostgreSQL's traits and its rules for upgrades and rollbacks. Minor versions share a data format and can replicate from each other, but a
@@ -68,7 +68,7 @@ function step(from: string, to: string): Ruling {
  * Whether a rollback is allowed. A rollback of a major upgrade needs the old version's data files, which a standby keeps, and loses every
  * later write.
  */
-function back({ from, to, facts }: WayBack): Ruling {
+function back({ from, to, facts }: DowngradeQuery): Ruling {
   const ruling = step(from, to);
   const major = majorOf(to);
   if (ruling.kind === 'allowed' || major === null) return ruling;

@@ -1,14 +1,14 @@
 import { answersOf, readVersion } from '@moult/member-probe';
 import { compareVersions } from '@moult/member-probe/internal';
 import type { UnsafeSetting } from '@moult/rolling-upgrade/internal';
-import type { ClusterSeen, MemberFacts } from '../gather/seen.js';
+import type { ClusterObservation, MemberFacts } from '../gather/observation.js';
 import { type Consensus, findUpstreamStandby, isDelayed } from '../health/consensus.js';
 import { synchronousMode } from '../health/judge.js';
 import { type ClusterOrigin, formatPatronictl, formatPsql } from '../health/printed-commands.js';
 
 /** Settings that make an upgrade unsafe, each with its remedy. */
 export function unsafeSettings(
-  seen: ClusterSeen,
+  seen: ClusterObservation,
   { leader }: Consensus,
   origin: ClusterOrigin,
 ): readonly UnsafeSetting[] {
@@ -98,7 +98,7 @@ function ownSettings({ patroni: { name, version }, order = [] }: MemberFacts): r
 
 /** Warnings that do not block an upgrade. */
 export function cautionsOf(
-  seen: ClusterSeen,
+  seen: ClusterObservation,
   { leader }: Consensus,
   origin: ClusterOrigin,
 ): readonly string[] {
@@ -132,7 +132,7 @@ export function cautionsOf(
 }
 
 /** Warns of settings that need a restart. Without one, WAL archiving can look enabled although it is not. */
-function waitingSettings(seen: ClusterSeen, origin: ClusterOrigin): readonly string[] {
+function waitingSettings(seen: ClusterObservation, origin: ClusterOrigin): readonly string[] {
   const waiting = answersOf(seen).flatMap(({ patroni: { name, scope, pendingRestart = null } }) =>
     pendingRestart === null ? [] : [{ name, scope, pendingRestart }],
   );
@@ -154,7 +154,11 @@ function waitingSettings(seen: ClusterSeen, origin: ClusterOrigin): readonly str
  * Advises rebuilding indexes after a locale change, but only once every member has the new locale versions. An index rebuilt earlier would
  * still use the old sort order.
  */
-function oldIndexes(seen: ClusterSeen, leader: MemberFacts | null, origin: ClusterOrigin): readonly string[] {
+function oldIndexes(
+  seen: ClusterObservation,
+  leader: MemberFacts | null,
+  origin: ClusterOrigin,
+): readonly string[] {
   const answers = answersOf(seen);
   if (
     answers.length < seen.members.length ||

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { factsOf } from '../test-support/seen.js';
+import { factsOf } from '../test-support/observations.js';
 import { askAgain } from './ask-again.js';
-import type { MemberReport } from './seen.js';
+import type { MemberReport } from './observation.js';
 
 const megabyte = 1024 * 1024;
 

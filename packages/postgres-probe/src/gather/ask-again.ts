@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { MemberReport } from './seen.js';
+import type { MemberReport } from './observation.js';
 
 /** The pause before the second query. The primary has sent its WAL by then, because `wal_writer_delay` is 200 ms. */
 const requeryDelayMs = 500;
@@ -12,14 +12,14 @@ const differs = { bytes: 1024 * 1024, silentMs: 1_000 };
  * primary in between (a checkpoint, or a WAL switch that counts as 16 MiB) would make all standbys seem to lag. Their second response is
  * compared with the primary's first.
  */
-export async function askAgain<Asked>(
-  asked: readonly Asked[],
+export async function askAgain<Client>(
+  asked: readonly Client[],
   by: {
-    readonly reportOf: (one: Asked) => MemberReport;
-    readonly ask: (index: number) => Promise<Asked>;
+    readonly reportOf: (one: Client) => MemberReport;
+    readonly ask: (index: number) => Promise<Client>;
     readonly signal: AbortSignal | undefined;
   },
-): Promise<readonly Asked[]> {
+): Promise<readonly Client[]> {
   const reports = asked.map(by.reportOf);
   const furthest = Math.max(
     0,

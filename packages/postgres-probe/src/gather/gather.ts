@@ -3,10 +3,10 @@ import { linkedSignal, reasonOf, reportOf } from '@moult/member-probe/internal';
 import type { PostgresClient } from '../client/client.js';
 import type { OrderState } from '../client/order.js';
 import { askAgain } from './ask-again.js';
-import type { ClusterSeen, MemberFacts, MemberReport } from './seen.js';
+import type { ClusterObservation, MemberFacts, MemberReport } from './observation.js';
 
 /** Options of an observation. */
-export interface LookOptions extends CallOptions {
+export interface ObservationOptions extends CallOptions {
   /** Returns the current time in milliseconds since the epoch. */
   readonly now: () => number;
   /** `no` skips the check of indexes that were built with other locale versions. Default: `yes`. */
@@ -17,7 +17,10 @@ export interface LookOptions extends CallOptions {
  * Queries all members in parallel. A member is reported as unreachable (`silent`) if PostgreSQL or Patroni fails. Rejects only if the
  * signal aborts.
  */
-export async function look(clients: readonly PostgresClient[], options: LookOptions): Promise<ClusterSeen> {
+export async function look(
+  clients: readonly PostgresClient[],
+  options: ObservationOptions,
+): Promise<ClusterObservation> {
   const at = options.now();
   const link = linkedSignal(options.signal);
   try {
@@ -38,14 +41,14 @@ export async function look(clients: readonly PostgresClient[], options: LookOpti
   }
 }
 
-function askMember(client: PostgresClient, options: LookOptions): Promise<MemberReport> {
-  return reportOf(client.label, options, () => memberFacts(client, options));
+function askMember(client: PostgresClient, options: ObservationOptions): Promise<MemberReport> {
+  return reportOf(client.label, options, () => readMemberFacts(client, options));
 }
 
 /** Queries one member for its own state. */
-export async function memberFacts(
+export async function readMemberFacts(
   client: PostgresClient,
-  options: Omit<LookOptions, 'now'>,
+  options: Omit<ObservationOptions, 'now'>,
 ): Promise<MemberFacts> {
   const [database, patroni, members, settings] = await Promise.all([
     client.status(options),

@@ -1,9 +1,9 @@
 import type { CallOptions } from '@moult/member-probe';
-import type { GuardSeen, ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedGuard, ObservedService } from '@moult/rolling-upgrade/internal';
 import { DeadlinePassed, poll } from '@moult/service';
 import type { PostgresClient } from '../client/client.js';
 import type { ClusterSettings } from '../client/patroni.js';
-import type { MemberFacts } from '../gather/seen.js';
+import type { MemberFacts } from '../gather/observation.js';
 import { type ClusterOrigin, formatPatronictl } from '../health/printed-commands.js';
 
 /**
@@ -25,7 +25,7 @@ const guardSeconds = 7_200;
 export type GuardOutcome = { readonly kind: 'done' } | { readonly kind: 'changed-meanwhile' };
 
 /** Whether the primary retains WAL long enough for a member that is being replaced. `unread` if there is no primary. */
-export function guardIn(settings: ClusterSettings | undefined): GuardSeen {
+export function guardIn(settings: ClusterSettings | undefined): ObservedGuard {
   if (settings === undefined) return { kind: 'unread' };
   const value = settings[setting];
   return { kind: secondsOf(value) >= guardSeconds ? 'on' : 'off', settings: { [setting]: textOf(value) } };
@@ -35,7 +35,7 @@ export function guardIn(settings: ClusterSettings | undefined): GuardSeen {
 export function retentionOf(
   member: MemberFacts | undefined,
   origin: ClusterOrigin,
-): Pick<ServiceSeen, 'catchUp'> {
+): Pick<ObservedService, 'catchUp'> {
   if (member === undefined) return {};
   // A plan only warns, because existing definitions give `prove` hours for the index check, during which the member is up.
   const windowMs = Math.max(guardSeconds, secondsOf(member.settings[setting])) * 1_000;

@@ -1,6 +1,6 @@
 import { answersOf } from '@moult/member-probe';
 import { majorityVoters, mostFrequent } from '@moult/member-probe/internal';
-import type { ClusterSeen, MemberFacts } from '../gather/seen.js';
+import type { ClusterObservation, MemberFacts } from '../gather/observation.js';
 
 /** The majority view of the members that responded. */
 export interface Consensus {
@@ -15,7 +15,7 @@ export interface Consensus {
 }
 
 /** Computes the majority view. */
-export function consensusOf(seen: ClusterSeen): Consensus {
+export function consensusOf(seen: ClusterObservation): Consensus {
   const facts = answersOf(seen);
   const leader = leaderAmong(facts);
   const timelines = (leader === null ? facts : [leader]).map(({ database }) => database.timeline);

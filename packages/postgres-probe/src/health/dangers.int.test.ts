@@ -1,7 +1,7 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { until } from '@moult/member-fixture';
+import { pollUntil } from '@moult/member-fixture';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { Cluster } from '../test-support/cluster.js';
@@ -37,7 +37,7 @@ describe('a real cluster', () => {
   const sentences = async (): Promise<string> =>
     (await cluster.look()).reasons.map((reason) => describeReason(reason)).join('\n');
   const seen = (words: RegExp): Promise<true> =>
-    until(String(words), async () => (words.test(await sentences()) ? true : null));
+    pollUntil(String(words), async () => (words.test(await sentences()) ? true : null));
 
   it('is checked by the command, over TLS and with a password from a file', async () => {
     const well = await command('check', ...access);
@@ -56,7 +56,7 @@ describe('a real cluster', () => {
     };
     const acknowledged = (more: number): Promise<true> => {
       const before = last()?.writes.acknowledged ?? 0;
-      return until('writes', () =>
+      return pollUntil('writes', () =>
         Promise.resolve((last()?.writes.acknowledged ?? 0) >= before + more ? true : null),
       );
     };
@@ -64,7 +64,7 @@ describe('a real cluster', () => {
     const from = await cluster.leader();
     const [to] = await cluster.followers();
     await from.client.switchOver({ from: from.spec.node, to: to.spec.node }, { deadlineMs: 30_000 });
-    await until('the new leader', () => Promise.resolve(last()?.leader === to.spec.node ? true : null));
+    await pollUntil('the new leader', () => Promise.resolve(last()?.leader === to.spec.node ? true : null));
     await acknowledged(5);
     expect((await watching.interrupt()).code).toBe(0);
     await cluster.settled(2);
@@ -138,9 +138,9 @@ describe('a real cluster', () => {
     const waiting = async (): Promise<readonly string[] | null> =>
       (await leader.client.patroni()).pendingRestart ?? null;
     await archive('always');
-    expect(await until('a setting that waits', waiting)).toEqual(['archive_mode']);
+    expect(await pollUntil('a setting that waits', waiting)).toEqual(['archive_mode']);
     await archive('on');
-    await until('none that waits', async () => ((await waiting()) === null ? true : null));
+    await pollUntil('none that waits', async () => ((await waiting()) === null ? true : null));
   });
 
   it('reports failed WAL archiving until it works again', async () => {
@@ -155,9 +155,9 @@ describe('a real cluster', () => {
     };
     expect(await failed()).toBeNull();
     await archiveBy('false');
-    expect(await until('a failure', failed)).toMatch(/^[0-9A-F]{24}$/);
+    expect(await pollUntil('a failure', failed)).toMatch(/^[0-9A-F]{24}$/);
     await archiveBy('true');
-    await until('an archive', async () => ((await failed()) === null ? true : null));
+    await pollUntil('an archive', async () => ((await failed()) === null ? true : null));
   });
 
   it('is unhealthy when a standby needs WAL that was removed, although Patroni reports it running', async () => {
@@ -166,20 +166,20 @@ describe('a real cluster', () => {
     await leader.client.changeSettings({ member_slots_ttl: 0 });
     await victim.stop();
     const slot = victim.spec.node.replace('-', '_');
-    await until('the slot to go', async () =>
+    await pollUntil('the slot to go', async () =>
       (await leader.client.status()).slots.some(({ name }) => name === slot) ? null : true,
     );
     for (let files = 0; files < 4; files += 1) await leader.fillLog(1_000_000);
     await leader.query('checkpoint');
     await victim.startAgain();
     await seen(new RegExp(`${victim.spec.node} receives no WAL`));
-    await until('Patroni to call it running', async () => {
+    await pollUntil('Patroni to call it running', async () => {
       const said = await victim.client.patroni().catch(() => null);
       return said?.state === 'running' ? true : null;
     });
     // Poll until the health check names the cause: the standby reconnects every five seconds, and pg_stat_wal_receiver briefly shows
     // `streaming` until the primary rejects it. During that moment, only its lag marks it as unhealthy.
-    await until('the diagnosis', async () => {
+    await pollUntil('the diagnosis', async () => {
       const said = await sentences();
       expect(said).toContain(`${victim.spec.node} has `);
       expect(said).toContain('of WAL to replay');
@@ -196,7 +196,7 @@ describe('a real cluster that could lose commits', () => {
   });
   afterAll(() => cluster[Symbol.asyncDispose]());
   const seen = (...words: readonly string[]): Promise<true> =>
-    until(words.join('; '), async () => {
+    pollUntil(words.join('; '), async () => {
       const sentences = (await cluster.look()).reasons.map((reason) => describeReason(reason));
       return words.every((one) => sentences.includes(one)) ? true : null;
     });
@@ -220,7 +220,7 @@ describe('a real cluster that could lose commits', () => {
   it('is unhealthy when tags keep every other member from taking over', async () => {
     const [one, other] = await cluster.followers();
     await one.tag({ nofailover: true });
-    await until('the first tag', async () =>
+    await pollUntil('the first tag', async () =>
       (await one.client.members()).some(({ name, mayLead }) => name === one.spec.node && !mayLead)
         ? true
         : null,
@@ -237,7 +237,7 @@ describe('a real cluster that could lose commits', () => {
     const leader = await cluster.leader();
     const [one, other] = await cluster.followers();
     await leader.client.changeSettings({ pause: true });
-    await until('the pause', async () =>
+    await pollUntil('the pause', async () =>
       (await cluster.look()).reasons.some(({ kind }) => kind === 'paused') ? true : null,
     );
     const { timeline } = await leader.client.status();
@@ -270,14 +270,14 @@ describe('a real cluster with small volumes', () => {
       one.member === full.spec.node &&
       (one.reason.kind === 'not-streaming' ||
         (one.reason.kind === 'silent' && one.reason.heard === undefined));
-    const { leader: still } = await until('a red member', async () => {
+    const { leader: still } = await pollUntil('a red member', async () => {
       const health = await cluster.look();
       return health.reasons.some(isRed) ? health : null;
     });
     expect(still).toBe(leader.spec.node);
     // Commits wait until Patroni removes the failed standby from the set of synchronous standbys.
     const write = (): Promise<void> => leader.client.writeKey({ key: 'order', value: 'taken' });
-    await until('a write', () =>
+    await pollUntil('a write', () =>
       write().then(
         () => true,
         () => null,

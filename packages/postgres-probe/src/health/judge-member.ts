@@ -1,5 +1,5 @@
 import { judgeReport } from '@moult/member-probe/internal';
-import type { MemberFacts, MemberReport } from '../gather/seen.js';
+import type { MemberFacts, MemberReport } from '../gather/observation.js';
 import { type Consensus, followed, isDelayed, isSenderSilent, leads } from './consensus.js';
 import type { HealthBounds, MemberHealth, MemberNumbers } from './health.js';
 import type { MemberReason } from './reason.js';

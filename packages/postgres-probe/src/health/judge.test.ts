@@ -1,30 +1,30 @@
 import { describe, expect, it } from 'vitest';
 import type { DatabaseStatus, Receiver } from '../client/status.js';
-import type { ClusterSeen, MemberFacts } from '../gather/seen.js';
-import { factsOf, seenWith } from '../test-support/seen.js';
+import type { ClusterObservation, MemberFacts } from '../gather/observation.js';
+import { factsOf, buildObservation } from '../test-support/observations.js';
 import { judge } from './judge.js';
 import { printHealth } from './health.js';
 import { describeReason } from './reason.js';
 
-const reasons = (seen: ClusterSeen): readonly string[] => judge(seen).reasons.map(describeReason);
+const reasons = (seen: ClusterObservation): readonly string[] => judge(seen).reasons.map(describeReason);
 
-const withDatabase = (who: string, change: Partial<DatabaseStatus>): ClusterSeen =>
-  seenWith((facts, name) =>
+const withDatabase = (who: string, change: Partial<DatabaseStatus>): ClusterObservation =>
+  buildObservation((facts, name) =>
     name === who ? { ...facts, database: { ...facts.database, ...change } } : facts,
   );
-const withReceiver = (who: string, change: Partial<Receiver> | null): ClusterSeen => {
+const withReceiver = (who: string, change: Partial<Receiver> | null): ClusterObservation => {
   const { receiver } = factsOf(who).database;
   return withDatabase(who, {
     receiver: change === null || receiver === null ? null : { ...receiver, ...change },
   });
 };
-const withFacts = (who: string, change: Partial<MemberFacts>): ClusterSeen =>
-  seenWith((facts, name) => (name === who ? { ...facts, ...change } : facts));
-const everywhere = (change: (facts: MemberFacts) => Partial<MemberFacts>): ClusterSeen =>
-  seenWith((facts) => ({ ...facts, ...change(facts) }));
+const withFacts = (who: string, change: Partial<MemberFacts>): ClusterObservation =>
+  buildObservation((facts, name) => (name === who ? { ...facts, ...change } : facts));
+const everywhere = (change: (facts: MemberFacts) => Partial<MemberFacts>): ClusterObservation =>
+  buildObservation((facts) => ({ ...facts, ...change(facts) }));
 
 it('a whole cluster is healthy, and may lose one', () => {
-  expect(printHealth(judge(seenWith()))).toBe(
+  expect(printHealth(judge(buildObservation()))).toBe(
     [
       'healthy, leader pg-1, term 2, 3 of 3 voters healthy, survives 1 more',
       '  pg-1  healthy  leader  15.18  term 2  index 100000000 (0 behind)',
@@ -35,10 +35,10 @@ it('a whole cluster is healthy, and may lose one', () => {
 });
 
 describe('a cluster is not healthy any more when a member', () => {
-  it.each<[string, ClusterSeen, string]>([
+  it.each<[string, ClusterObservation, string]>([
     [
       'is unreachable',
-      seenWith((facts, name) => (name === 'pg-2' ? null : facts)),
+      buildObservation((facts, name) => (name === 'pg-2' ? null : facts)),
       'pg-2 does not answer: no answer within 2000 ms',
     ],
     [
@@ -96,7 +96,7 @@ describe('a cluster is not healthy any more when a member', () => {
 });
 
 it('a standby whose WAL was removed names the remedy', () => {
-  const lost = seenWith((facts, name) => {
+  const lost = buildObservation((facts, name) => {
     if (name === 'pg-2') return { ...facts, database: { ...facts.database, receiver: null } };
     return name === 'pg-3'
       ? facts
@@ -115,7 +115,7 @@ describe('a quiet WAL stream', () => {
     expect(reasons(behind)).toContain(
       'pg-2 has had no contact with the primary for 6000 ms, 5000 ms allowed while it writes',
     );
-    const alone = seenWith((facts, name) => {
+    const alone = buildObservation((facts, name) => {
       const { receiver } = facts.database;
       if (name === 'pg-1' || receiver === null) return null;
       return { ...facts, database: { ...facts.database, receiver: { ...receiver, silentMs: 6_000 } } };
@@ -127,8 +127,8 @@ describe('a quiet WAL stream', () => {
 
 describe('after a partition', () => {
   const first = factsOf('pg-1');
-  const left = (timeline: number): ClusterSeen =>
-    seenWith((facts, name) =>
+  const left = (timeline: number): ClusterObservation =>
+    buildObservation((facts, name) =>
       name === 'pg-2'
         ? { ...first, patroni: facts.patroni, database: { ...first.database, timeline } }
         : facts,
@@ -199,7 +199,7 @@ it('asynchronous replication, no checksums and other locales are notes', () => {
 
 describe('a member', () => {
   it('that was not queried is reported', () => {
-    const { at, members } = seenWith();
+    const { at, members } = buildObservation();
     expect(reasons({ at, members: members.slice(0, 2) })).toEqual([
       'pg-3 (10.0.0.3:5432) is a member but was not queried',
       '2 healthy voters of 3 cannot tolerate a failure',
@@ -207,7 +207,7 @@ describe('a member', () => {
   });
 
   it('that was queried in place of another counts once', () => {
-    const [first, second] = seenWith().members;
+    const [first, second] = buildObservation().members;
     if (first === undefined || second === undefined) throw new Error('two members were expected');
     const twice = { at: 1_000, members: [first, second, { ...second, label: 'elsewhere' }] };
     expect(reasons(twice)).toContain('pg-2 and elsewhere are the same member pg-2');
@@ -215,7 +215,7 @@ describe('a member', () => {
   });
 
   it('whose answer is older than the bound is unknown', () => {
-    const { members } = seenWith();
+    const { members } = buildObservation();
     expect(judge({ at: 60_000, members }).members[0]).toMatchObject({ kind: 'unknown', numbers: null });
   });
 });

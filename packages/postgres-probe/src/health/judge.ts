@@ -1,7 +1,7 @@
 import { answersOf } from '@moult/member-probe';
 import { judgeCluster, membersAskedTwice } from '@moult/member-probe/internal';
 import type { ClusterSettings } from '../client/patroni.js';
-import type { ClusterSeen, MemberFacts } from '../gather/seen.js';
+import type { ClusterObservation, MemberFacts } from '../gather/observation.js';
 import { type Consensus, consensusOf } from './consensus.js';
 import { type ClusterHealth, defaultBounds, type HealthBounds } from './health.js';
 import { isSynchronous, judgeMember } from './judge-member.js';
@@ -11,7 +11,7 @@ import type { ClusterReason } from './reason.js';
  * Evaluates the health of an observed cluster. Pure. Every voter must have been queried, must have responded itself, and must agree with
  * the others. Anything unknown counts as unhealthy.
  */
-export function judge(seen: ClusterSeen, bounds: HealthBounds = defaultBounds): ClusterHealth {
+export function judge(seen: ClusterObservation, bounds: HealthBounds = defaultBounds): ClusterHealth {
   const consensus = consensusOf(seen);
   const members = seen.members.map((report) => judgeMember(report, { at: seen.at, consensus, bounds }));
   const healthy = members.filter(({ kind }) => kind === 'healthy').map(({ member }) => member);
@@ -60,7 +60,7 @@ export function synchronousMode(settings: ClusterSettings): 'off' | 'on' | 'stri
 }
 
 /** Reports members that were not queried, because their health is unknown. */
-function unasked(seen: ClusterSeen): readonly ClusterReason[] {
+function unasked(seen: ClusterObservation): readonly ClusterReason[] {
   const facts = answersOf(seen);
   const answered = new Set(facts.map(({ patroni }) => patroni.name));
   const listed = new Map(facts.flatMap(({ members }) => members.map((one) => [one.name, one] as const)));
@@ -71,7 +71,7 @@ function unasked(seen: ClusterSeen): readonly ClusterReason[] {
 }
 
 /** Information for the operator that does not affect health. */
-function notesOf(seen: ClusterSeen, { leader }: Consensus): readonly string[] {
+function notesOf(seen: ClusterObservation, { leader }: Consensus): readonly string[] {
   const written = answersOf(seen).filter(({ database }) => database.collations.length > 0);
   const bare = answersOf(seen).filter(({ database }) => database.checksums === 'off');
   return [

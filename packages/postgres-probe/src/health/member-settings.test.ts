@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { ListedMember } from '../client/patroni.js';
 import type { DatabaseStatus, Receiver } from '../client/status.js';
 import { cautionsOf, unsafeSettings } from '../driver/unsafe.js';
-import { seenWith } from '../test-support/seen.js';
+import { buildObservation } from '../test-support/observations.js';
 import { consensusOf } from './consensus.js';
 import { judge } from './judge.js';
 
@@ -12,7 +12,7 @@ function evaluate(
   database: Partial<DatabaseStatus> = {},
   stream: Partial<Receiver> = {},
 ) {
-  const seen = seenWith((facts, name) => {
+  const seen = buildObservation((facts, name) => {
     const members = facts.members.map((one) =>
       one.name === 'pg-3' ? { ...one, role: 'replica', ...listed } : one,
     );

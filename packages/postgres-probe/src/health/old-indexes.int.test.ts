@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { until } from '@moult/member-fixture';
+import { pollUntil } from '@moult/member-fixture';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { restoreGuard, setGuard } from '../guard/guard.js';
@@ -51,13 +51,15 @@ const olden = (member: Member): Promise<unknown> =>
   member.query(`update pg_database set datcollversion = '1' where datallowconn`);
 
 const refreshed = (member: Member): Promise<true> =>
-  until('new versions', async () => ((await member.client.status()).collations.length === 0 ? true : null));
+  pollUntil('new versions', async () =>
+    (await member.client.status()).collations.length === 0 ? true : null,
+  );
 
 describe('after a new operating system the indexes of a cluster', () => {
   let cluster: Cluster;
   let leader: Member;
   const hears = (words: string): Promise<true> =>
-    until(words, async () => ((await said(leader)).includes(words) ? true : null));
+    pollUntil(words, async () => ((await said(leader)).includes(words) ? true : null));
   beforeAll(async () => {
     cluster = await Cluster.start();
     leader = await cluster.leader();
@@ -136,7 +138,7 @@ describe('after a new operating system the indexes of a cluster', () => {
     await leader.query('alter role postgres set allow_in_place_tablespaces = on');
     await leader.query(`create tablespace other location ''`);
     await leader.query('alter index rooms_tstzrange_excl set tablespace other');
-    await until('a look at the moved index', async () => {
+    await pollUntil('a look at the moved index', async () => {
       const seen = await leader.query('select from moult.left_indexes');
       return seen.length === 2 ? true : null;
     });

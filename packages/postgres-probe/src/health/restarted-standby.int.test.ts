@@ -1,4 +1,4 @@
-import { until } from '@moult/member-fixture';
+import { pollUntil } from '@moult/member-fixture';
 import { expect, test } from 'vitest';
 import { Cluster } from '../test-support/cluster.js';
 
@@ -10,7 +10,7 @@ test('a standby that restarts while the primary is idle has received all that it
   expect(await standby.started.exec(['sh', '-c', restart], { user: 'postgres' })).toMatchObject({
     exitCode: 0,
   });
-  const { position, receiver } = await until('the standby streams', async () => {
+  const { position, receiver } = await pollUntil('the standby streams', async () => {
     const status = await standby.client.status().catch(() => null);
     return status?.receiver?.status === 'streaming' ? status : null;
   });

@@ -157,9 +157,9 @@ test("an operator's role and database are not taken over, and an open database i
 
 /** Runs `work`, which fails as if it were killed after the first statement that begins with `start`. */
 async function killAfter(start: string, work: () => Promise<unknown>): Promise<void> {
-  const { inSession } = sessions;
-  const spy = vi.spyOn(sessions, 'inSession').mockImplementation((to, options, use) =>
-    inSession(to, options, ({ query }) =>
+  const { runInSession } = sessions;
+  const spy = vi.spyOn(sessions, 'runInSession').mockImplementation((to, options, use) =>
+    runInSession(to, options, ({ query }) =>
       use({
         query: async (text, values) => {
           const rows = await query(text, values);

@@ -19,7 +19,7 @@ function openCluster(existing: ExistingNames = { role: 'missing', owner: null })
       return [{ role: 'shop.1', application: 'shop', canLogIn: true, database: 'shop' }];
     return text.includes('datacl is null') ? [{}] : [];
   };
-  vi.spyOn(sessions, 'inSession').mockImplementation(({ host }, _, work) =>
+  vi.spyOn(sessions, 'runInSession').mockImplementation(({ host }, _, work) =>
     work({
       query: (text, values = []) => {
         statements.push(`${host}: ${text} ${JSON.stringify(values)}`);

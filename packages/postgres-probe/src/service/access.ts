@@ -1,5 +1,5 @@
 import { etcdSecretNames } from '@moult/etcd-probe/internal';
-import { secretOf } from '@moult/member-probe/internal';
+import { readSecret } from '@moult/member-probe/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import type {
   AccessContext,
@@ -82,7 +82,7 @@ async function issue(
     );
   if (granted !== undefined && granted !== database)
     return refuse(`${name} uses the database ${granted}: revoke that access first.`, `end ${name}`);
-  const ca = await secretOf(reach, etcdSecretNames.clientAuthority);
+  const ca = await readSecret(reach, etcdSecretNames.clientAuthority);
   const primary = await findPrimary(reach);
   const existing = await readExistingNames(primary, database);
   const conflict = findConflict(database, existing);

@@ -1,9 +1,9 @@
 import type { AdoptionSupport } from '@moult/service';
 import { etcdVariables } from '../adopted/etcd-client.js';
 import { LocalEtcd } from '../adopted/local-etcd.js';
-import { adoptedMember, adoptedPatroni, memberVariables } from '../client/adopted-member.js';
+import { connectToAdoptedMember, resolveAdoptedPatroni, memberVariables } from '../client/adopted-member.js';
 import { databasePort, patroniPort } from '../client/member.js';
-import { patroniIdentity } from '../client/patroni.js';
+import { readPatroniIdentity } from '../client/patroni.js';
 import { adoptedRules } from '../driver/rules.js';
 import { look } from '../gather/gather.js';
 import { judge } from '../health/judge.js';
@@ -35,23 +35,26 @@ export const postgresAdoption: AdoptionSupport = {
     },
   ],
   rules: () => adoptedRules,
-  ping: async (connection, node, limits) => patroniIdentity(await adoptedPatroni(connection, node), limits),
+  ping: async (connection, node, limits) =>
+    readPatroniIdentity(await resolveAdoptedPatroni(connection, node), limits),
   memberName: async (connection, node) => {
     const {
       name,
       version,
       serverVersion = oldestServer,
-    } = await patroniIdentity(await adoptedPatroni(connection, node), {});
+    } = await readPatroniIdentity(await resolveAdoptedPatroni(connection, node), {});
     if (name === undefined) throw new Error(`Patroni ${version} is too old; update it to 3.2 or newer`);
     if (serverVersion < oldestServer)
       throw new Error('PostgreSQL is too old; Moult needs version 15 or newer');
     // Query Patroni and PostgreSQL now, so that adoption reports wrong credentials and names the environment variables to set.
-    const member = await adoptedMember(connection, node);
+    const member = await connectToAdoptedMember(connection, node);
     await Promise.all([member.patroni(), member.status()]);
     return name;
   },
   health: async (connection) => {
-    const clients = await Promise.all(connection.nodes.map((node) => adoptedMember(connection, node)));
+    const clients = await Promise.all(
+      connection.nodes.map((node) => connectToAdoptedMember(connection, node)),
+    );
     const [seen, etcd] = await Promise.all([
       // Skip the check of index sort order here, because it can take hours. The upgrade runs it for each node whose locales differ from the
       // primary's.

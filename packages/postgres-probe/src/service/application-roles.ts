@@ -4,9 +4,9 @@ import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { type ClusterConnection, CommandFailed, poll } from '@moult/service';
 import { escapeIdentifier, escapeLiteral } from 'pg';
 import { z } from 'zod';
-import { databaseAccess } from '../client/member.js';
+import { resolveDatabaseAccess } from '../client/member.js';
 import { PostgresRefused } from '../client/refusal.js';
-import { inSession, type Session } from '../client/session.js';
+import { runInSession, type Session } from '../client/session.js';
 import { buildScramVerifier, type ExistingNames } from './access-rules.js';
 
 /** One member's PostgreSQL. */
@@ -43,7 +43,7 @@ const endTemplateSessions = `select pg_terminate_backend(pid) from pg_stat_activ
   where datname = 'template1' and not has_database_privilege(usesysid, datid, 'connect')`;
 
 /** Runs `work` as the superuser. The settings override those that an operator or the owner has given the database. */
-async function asSuperuser<Value>(
+async function runAsSuperuser<Value>(
   { reach, node }: Server,
   work: (query: Session['query']) => Promise<Value>,
   { database = 'postgres', deadlineMs = changeMs } = {},
@@ -52,12 +52,16 @@ async function asSuperuser<Value>(
     asked: { member: node, question: 'PostgreSQL, access' },
     deadlineMs: deadlineMs + travelMs(reach),
   };
-  return inSession({ ...(await databaseAccess(reach, node)), database }, options, async ({ query }) => {
-    // Without synchronous commits, a failover could lose a new login, or bring back a revoked one.
-    await query(`set role none; set search_path = pg_catalog, pg_temp; set synchronous_commit = on;
+  return runInSession(
+    { ...(await resolveDatabaseAccess(reach, node)), database },
+    options,
+    async ({ query }) => {
+      // Without synchronous commits, a failover could lose a new login, or bring back a revoked one.
+      await query(`set role none; set search_path = pg_catalog, pg_temp; set synchronous_commit = on;
       set default_transaction_read_only = off; set statement_timeout = 0`);
-    return work(query);
-  });
+      return work(query);
+    },
+  );
 }
 
 /**
@@ -68,7 +72,7 @@ export async function findPrimary(reach: ClusterConnection): Promise<Server> {
   const requirePrimary = async (node: string): Promise<Server> => {
     const read = (query: Session['query']): Promise<readonly unknown[]> =>
       query('select where pg_is_in_recovery()');
-    const rows = await asSuperuser({ reach, node }, read, { deadlineMs: queryMs });
+    const rows = await runAsSuperuser({ reach, node }, read, { deadlineMs: queryMs });
     if (rows.length > 0) throw new Error(`${node} is a standby`);
     return { reach, node };
   };
@@ -87,7 +91,7 @@ export async function readExistingNames(primary: Server, name: string): Promise<
   const text = `select coalesce((select case when shobj_description(oid, 'pg_authid') = $2 then 'moult' else 'other' end
       from pg_roles where rolname = $1), 'missing') as role,
     (select pg_get_userbyid(datdba) from pg_database where datname = $1) as owner`;
-  return existingRow.parse(await asSuperuser(primary, (query) => query(text, [name, ownerComment])))[0];
+  return existingRow.parse(await runAsSuperuser(primary, (query) => query(text, [name, ownerComment])))[0];
 }
 
 /**
@@ -100,7 +104,7 @@ export function ensureDatabase(
   { role, owner }: ExistingNames,
 ): Promise<void> {
   const name = escapeIdentifier(database);
-  return asSuperuser(primary, async (query) => {
+  return runAsSuperuser(primary, async (query) => {
     // The statements of one query are one transaction, so the role never exists without its comment.
     if (role === 'missing')
       await query(`create role ${name} nologin; comment on role ${name} is ${escapeLiteral(ownerComment)}`);
@@ -124,7 +128,7 @@ export async function createLogin(
   const password = randomBytes(24).toString('base64url');
   const verifier = buildScramVerifier(password, randomBytes(16));
   const [role, owner] = [escapeIdentifier(user), escapeIdentifier(database)];
-  await asSuperuser(primary, (query) =>
+  await runAsSuperuser(primary, (query) =>
     query(`create role ${role} login password ${escapeLiteral(verifier)} in role ${owner};
       comment on role ${role} is ${escapeLiteral(loginComment + application)};
       alter role ${role} set role = ${escapeLiteral(database)}`),
@@ -142,7 +146,7 @@ export async function listOtherDatabases(
 ): Promise<readonly string[]> {
   const text = `select datname as name from pg_database where datallowconn and not datistemplate
     and datname not in ('postgres', $2) and has_database_privilege($1::name, oid, 'connect') order by 1`;
-  const rows = await asSuperuser(primary, (query) => query(text, [role, own]));
+  const rows = await runAsSuperuser(primary, (query) => query(text, [role, own]));
   return nameRows.parse(rows).map(({ name }) => name);
 }
 
@@ -161,13 +165,13 @@ export async function listLogins(primary: Server): Promise<readonly LoginRole[]>
       (select min(pg_get_userbyid(roleid)::text) from pg_auth_members
         where member = r.oid and shobj_description(roleid, 'pg_authid') = $2) as database
     from pg_roles r, shobj_description(r.oid, 'pg_authid') comment where starts_with(comment, $1) order by 1`;
-  return loginRows.parse(await asSuperuser(primary, (query) => query(text, [loginComment, ownerComment])));
+  return loginRows.parse(await runAsSuperuser(primary, (query) => query(text, [loginComment, ownerComment])));
 }
 
 /** Makes the server refuse new sessions of these roles. */
 export async function disableLogins(primary: Server, roles: readonly string[]): Promise<void> {
   const statements = roles.map((role) => `alter role ${escapeIdentifier(role)} nologin password null`);
-  await asSuperuser(primary, (query) => query(statements.join('; ')));
+  await runAsSuperuser(primary, (query) => query(statements.join('; ')));
 }
 
 /** A statement on one line for single-user mode, which disables those of these roles that exist. Pure. */
@@ -182,7 +186,7 @@ export function buildDisableStatement(roles: readonly string[]): string {
  * replayed the change, or the application would connect again.
  */
 export function terminateSessions(server: Server, roles: readonly string[]): Promise<void> {
-  return asSuperuser(
+  return runAsSuperuser(
     server,
     async (query) => {
       const waitForNoRows = (what: string, text: string): Promise<null> =>
@@ -217,13 +221,13 @@ export async function dropLogin(primary: Server, { role, database }: LoginRole):
   if (await tryDropRole(primary, name)) return true;
   if (database === null || (await readExistingNames(primary, database)).owner !== database) return false;
   const reassign = `reassign owned by ${name} to ${escapeIdentifier(database)}`;
-  await asSuperuser(primary, (query) => query(reassign), { database });
+  await runAsSuperuser(primary, (query) => query(reassign), { database });
   return tryDropRole(primary, name);
 }
 
 async function tryDropRole(primary: Server, quoted: string): Promise<boolean> {
   try {
-    await asSuperuser(primary, (query) => query(`drop role if exists ${quoted}`));
+    await runAsSuperuser(primary, (query) => query(`drop role if exists ${quoted}`));
     return true;
   } catch (error) {
     if (error instanceof PostgresRefused && error.code === hasDependents) return false;

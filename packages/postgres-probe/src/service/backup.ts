@@ -2,8 +2,8 @@ import { etcdLoadScript } from '@moult/etcd-probe/internal';
 import { quoteForShell } from '@moult/member-probe/internal';
 import type { ArchiveSupport, BackupSupport, LoadInput } from '@moult/service';
 import { asPostgres, asPostgresInPlace } from '../client/as-postgres.js';
-import { databaseAccess, passwordNames } from '../client/member.js';
-import { inSession } from '../client/session.js';
+import { resolveDatabaseAccess, passwordNames } from '../client/member.js';
+import { runInSession } from '../client/session.js';
 import { archiveMonitor } from './archive-state.js';
 import { buildDisableStatement } from './application-roles.js';
 import { buildDisableScript, buildRecordRemoval, describeDisabledAutomation } from './automation.js';
@@ -75,7 +75,9 @@ export const postgresBackup: BackupSupport = {
   // A checkpoint flushes asynchronous commits too, and shortens the recovery.
   flush: async (connection, node) => {
     const options = { asked: { member: node, question: 'PostgreSQL, checkpoint' }, deadlineMs: flushMs };
-    await inSession(await databaseAccess(connection, node), options, ({ query }) => query('checkpoint'));
+    await runInSession(await resolveDatabaseAccess(connection, node), options, ({ query }) =>
+      query('checkpoint'),
+    );
   },
   verify: (source) => `${findMajor(source)}
 for file in ${source}/postgres/"$major"/global/pg_control ${source}/etcd/member/snap/db; do

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { createCertificateSupport, etcdSecretNames, etcdService as etcd } from '@moult/etcd-probe/internal';
 import type { ClientSupport, Provisioning, ServiceDefinition } from '@moult/service';
 import { withLocalEtcd } from '../adopted/local-etcd.js';
-import { databasePort, passwordNames, patroniPort, postgresMember } from '../client/member.js';
+import { databasePort, passwordNames, patroniPort, connectToPostgres } from '../client/member.js';
 import { postgresDriver } from '../driver/driver.js';
 import { postgresRules } from '../driver/rules.js';
 import { formatPatronictl } from '../health/printed-commands.js';
@@ -94,7 +94,7 @@ export const postgres: ServiceDefinition = {
     const options = {
       rules,
       nodes: connection.nodes,
-      connect: (node: string) => postgresMember(connection, node),
+      connect: (node: string) => connectToPostgres(connection, node),
       now: connection.now,
       timing: connection,
       slotKeeper: new SlotKeeper({ copies: openSlotCopies(connection), now: connection.now, acceptsLoss }),
@@ -121,7 +121,7 @@ export const postgres: ServiceDefinition = {
   client,
   workload: async () => (await import('../workload/index.js')).workload,
   keyValue: async (connection, node) => {
-    const member = await postgresMember(connection, node);
+    const member = await connectToPostgres(connection, node);
     return {
       write: async (key, value, limits) => {
         await member.writeKey({ key, value }, limits);

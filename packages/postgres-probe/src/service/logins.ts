@@ -1,9 +1,9 @@
 import { memberDeadlineMs, tryLogin } from '@moult/member-probe/internal';
 import type { ClusterConnection, LoginSupport } from '@moult/service';
-import { databaseAccess, openPatroni, passwordNames } from '../client/member.js';
+import { resolveDatabaseAccess, openPatroni, passwordNames } from '../client/member.js';
 import { checkWriteAccess } from '../client/patroni.js';
 import { PatroniRefused, PostgresRefused } from '../client/refusal.js';
-import { type DatabaseAccess, inSession } from '../client/session.js';
+import { type DatabaseAccess, runInSession } from '../client/session.js';
 import { resetPasswords } from './passwords.js';
 
 /** The SQLSTATE of a wrong or expired password. */
@@ -47,13 +47,13 @@ async function tryDatabase(
   node: string,
   login: Partial<Pick<DatabaseAccess, 'password' | 'user'>>,
 ): Promise<boolean> {
-  const access = { ...(await databaseAccess(reach, node)), ...login };
+  const access = { ...(await resolveDatabaseAccess(reach, node)), ...login };
   const options = {
     asked: { member: node, question: 'login' },
     deadlineMs: memberDeadlineMs(reach, loginMs),
   };
   return tryLogin(
-    inSession(access, options, () => Promise.resolve()),
+    runInSession(access, options, () => Promise.resolve()),
     (error) => error instanceof PostgresRefused && error.code === invalidPassword,
   );
 }

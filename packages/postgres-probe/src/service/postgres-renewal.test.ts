@@ -102,7 +102,7 @@ class Cluster {
       this.writes += 1;
       this.#start(nodes[this.writes % 3]?.name ?? '');
       this.applications.add(this.store.get('client-ca'));
-      this.#look();
+      this.#observe();
       if (this.writes === this.killedAt) throw new Killed();
     };
   }
@@ -110,7 +110,7 @@ class Cluster {
   everyNodeStarts(): void {
     for (const { name } of nodes) {
       this.#start(name);
-      this.#look();
+      this.#observe();
     }
   }
 
@@ -118,7 +118,7 @@ class Cluster {
     this.members.set(node, { trusts: this.store.get('client-ca'), shows: this.store.get(`server-${node}`) });
   }
 
-  #look(): void {
+  #observe(): void {
     for (const [node, { shows }] of this.members) {
       for (const [other, files] of this.members)
         if (!trusts(files.trusts, shows)) this.refused.add(`${other} refuses ${node}`);
@@ -128,10 +128,10 @@ class Cluster {
   }
 
   #place(applications: 'ready' | 'unknown'): RotationContext {
-    const typed = {
+    const hints = {
       other: (command: string, args = '') => `npx infra-postgres-v2 ${command} ${args}`.trim(),
     };
-    return { description, now, typed, applications } as unknown as RotationContext;
+    return { description, now, typed: hints, applications } as unknown as RotationContext;
   }
 
   /** Runs the stages in order, as the command does. */

@@ -1,10 +1,10 @@
-import { etcdMember } from '@moult/etcd-probe/internal';
+import { connectToEtcd } from '@moult/etcd-probe/internal';
 import { travelMs } from '@moult/member-probe/internal';
 import { type ClusterConnection, type ClusterLayout, tryParseJson } from '@moult/service';
 import { z } from 'zod';
-import { databaseAccess, postgresMember } from '../client/member.js';
+import { resolveDatabaseAccess, connectToPostgres } from '../client/member.js';
 import type { ClusterSettings } from '../client/patroni.js';
-import { inSession } from '../client/session.js';
+import { runInSession } from '../client/session.js';
 
 /** A key of Patroni's state in etcd. */
 interface StateEntry {
@@ -26,7 +26,7 @@ const announcedMember = z.object({ conn_url: z.url() });
 
 /** Connects to the members with Moult's own logins. */
 export function restoredMembers(reach: ClusterConnection): RestoredMembers {
-  const etcd = (): ReturnType<typeof etcdMember> => etcdMember(reach, reach.nodes[0] ?? '');
+  const etcd = (): ReturnType<typeof connectToEtcd> => connectToEtcd(reach, reach.nodes[0] ?? '');
   return {
     nodes: reach.nodes,
     query: async (node, text) => {
@@ -34,9 +34,9 @@ export function restoredMembers(reach: ClusterConnection): RestoredMembers {
         asked: { member: node, question: 'PostgreSQL, restore' },
         deadlineMs: 5_000 + travelMs(reach),
       };
-      return inSession(await databaseAccess(reach, node), options, ({ query }) => query(text));
+      return runInSession(await resolveDatabaseAccess(reach, node), options, ({ query }) => query(text));
     },
-    changeSettings: async (node, settings) => (await postgresMember(reach, node)).changeSettings(settings),
+    changeSettings: async (node, settings) => (await connectToPostgres(reach, node)).changeSettings(settings),
     readState: async () => (await (await etcd()).readPrefix('/service/', 'linearizable')).entries,
     deleteState: async (key) => (await etcd()).deleteKey(key),
   };

@@ -1,8 +1,8 @@
 import { type ClusterConnection, poll } from '@moult/service';
 import { openPatroni } from '../client/member.js';
-import { changeSettings, patroniMembers } from '../client/patroni.js';
+import { changeSettings, readPatroniMembers } from '../client/patroni.js';
 import { readDeclaredSlots } from '../slots/declared.js';
-import { inNewSession, readSettings, settingsDeadlineMs } from './read-settings.js';
+import { runInNewSession, readSettings, settingsDeadlineMs } from './read-settings.js';
 import type { NamedSlot } from './slot-changes.js';
 
 /** How long Patroni may take (ms). It creates a slot only between long transactions, and each standby restarts for its copy. */
@@ -21,7 +21,7 @@ export async function declareSlots(
   await changeSettings(api, { slots: Object.fromEntries(entries) }, { deadlineMs });
   await poll(
     async () => {
-      const barred = (await patroniMembers(api, { deadlineMs })).filter(({ mayLead }) => !mayLead);
+      const barred = (await readPatroniMembers(api, { deadlineMs })).filter(({ mayLead }) => !mayLead);
       const lacking = (await readSettings(connection, {})).members
         .filter(({ node }) => !barred.some(({ name }) => name === node))
         .filter((member) => !slots.every(({ name }) => member.slots.some((one) => one.name === name)));
@@ -54,7 +54,7 @@ export async function dropSlots(
       if (names.some((name) => readDeclaredSlots(config).has(name)))
         return { kind: 'not-yet', because: 'Patroni still declares them' };
       if (!current.slots.some(({ name }) => names.includes(name))) return { kind: 'done', value: null };
-      await inNewSession(connection, current.node, async ({ query }) => {
+      await runInNewSession(connection, current.node, async ({ query }) => {
         await query(`select pg_terminate_backend(active_pid, 2000) ${selected}`, [names]);
         await query(`select pg_drop_replication_slot(slot_name) ${selected}`, [names]);
       });

@@ -9,7 +9,7 @@ type Member = Partial<reading.MemberValues>;
 /** The members are these values. The primary's server program prints `output` when it parses parameters. */
 function openCluster(changes: (node: string) => Member, config = {}, output = '5432') {
   vi.spyOn(reading, 'readSettings').mockResolvedValue(createClusterValues(changes, config));
-  vi.spyOn(reading, 'inNewSession').mockResolvedValue([]);
+  vi.spyOn(reading, 'runInNewSession').mockResolvedValue([]);
   const connection = {
     run: () => Promise.resolve({ code: 0, stdout: output, stderr: '' }),
   } as unknown as ClusterConnection;

@@ -2,9 +2,9 @@ import { travelMs } from '@moult/member-probe/internal';
 import type { ClusterConnection } from '@moult/service';
 import { z } from 'zod';
 import { readLogicalSlots } from '../client/logical-slots.js';
-import { databaseAccess, openPatroni } from '../client/member.js';
-import { type ClusterSettings, patroniSettings, patroniStatus } from '../client/patroni.js';
-import { inSession, type Session } from '../client/session.js';
+import { resolveDatabaseAccess, openPatroni } from '../client/member.js';
+import { type ClusterSettings, readPatroniSettings, readPatroniStatus } from '../client/patroni.js';
+import { runInSession, type Session } from '../client/session.js';
 import type { SlotHolder } from '../slots/risks.js';
 import { formatValue, isControlled, type Values } from './wanted-settings.js';
 
@@ -92,14 +92,14 @@ export function settingsDeadlineMs(connection: ClusterConnection): number {
 }
 
 /** Runs `work` in a new session on a member, which has the settings that the server loaded last. */
-export async function inNewSession<Value>(
+export async function runInNewSession<Value>(
   connection: ClusterConnection,
   node: string,
   work: (session: Session) => Promise<Value>,
 ): Promise<Value> {
   const asked = { member: node, question: 'PostgreSQL, settings' };
-  return inSession(
-    await databaseAccess(connection, node),
+  return runInSession(
+    await resolveDatabaseAccess(connection, node),
     { asked, deadlineMs: settingsDeadlineMs(connection) },
     work,
   );
@@ -113,7 +113,7 @@ export async function readSettings(connection: ClusterConnection, wanted: Values
   return {
     members,
     primary,
-    config: await patroniSettings(await openPatroni(connection, primary.node), {
+    config: await readPatroniSettings(await openPatroni(connection, primary.node), {
       deadlineMs: settingsDeadlineMs(connection),
     }),
   };
@@ -124,11 +124,11 @@ async function readMember(
   node: string,
   wanted: Values,
 ): Promise<MemberValues> {
-  const { row, slots } = await inNewSession(connection, node, async (session) => ({
+  const { row, slots } = await runInNewSession(connection, node, async (session) => ({
     row: valuesRow.parse((await session.query(valuesQuery, [Object.keys(wanted)]))[0]),
     slots: await readLogicalSlots(session),
   }));
-  const { pendingRestart = [] } = await patroniStatus(await openPatroni(connection, node), {
+  const { pendingRestart = [] } = await readPatroniStatus(await openPatroni(connection, node), {
     deadlineMs: settingsDeadlineMs(connection),
   });
   const values = row.parameters.flatMap((one) => {

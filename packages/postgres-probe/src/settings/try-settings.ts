@@ -3,7 +3,7 @@ import type { ClusterConnection } from '@moult/service';
 import { escapeLiteral } from 'pg';
 import { asPostgres } from '../client/as-postgres.js';
 import { PostgresRefused } from '../client/refusal.js';
-import { inNewSession, type MemberValues } from './read-settings.js';
+import { runInNewSession, type MemberValues } from './read-settings.js';
 import type { NamedSlot } from './slot-changes.js';
 import type { Values } from './wanted-settings.js';
 
@@ -40,7 +40,7 @@ export async function tryPlugin(
   { name, plugin }: NamedSlot,
 ): Promise<readonly string[]> {
   try {
-    await inNewSession(connection, node, ({ query }) => query(`load ${escapeLiteral(plugin)}`));
+    await runInNewSession(connection, node, ({ query }) => query(`load ${escapeLiteral(plugin)}`));
     return [];
   } catch (error) {
     if (!(error instanceof PostgresRefused && error.code === undefinedFile)) throw error;

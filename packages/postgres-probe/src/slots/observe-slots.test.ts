@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { MemberSlots } from '../client/logical-slots.js';
 import { fakeCluster, type FakeOptions } from '../test-support/fake-cluster.js';
-import { factsOf } from '../test-support/seen.js';
+import { factsOf } from '../test-support/observations.js';
 import { declaringFeed, feed } from '../test-support/slots.js';
 
 /** Observes three members that each have the slot `feed`, unless `change` says otherwise. */

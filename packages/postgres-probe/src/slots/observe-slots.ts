@@ -1,5 +1,5 @@
-import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
-import type { MemberFacts } from '../gather/seen.js';
+import type { ObservedService } from '@moult/rolling-upgrade/internal';
+import type { MemberFacts } from '../gather/observation.js';
 import type { ClusterOrigin } from '../health/printed-commands.js';
 import { readDeclaredSlots } from './declared.js';
 import {
@@ -15,7 +15,7 @@ export function judgeSlots(
   members: readonly MemberFacts[],
   leader: MemberFacts | null,
   origin: ClusterOrigin,
-): Pick<ServiceSeen, 'atRisk'> & { readonly cautions: readonly string[] } {
+): Pick<ObservedService, 'atRisk'> & { readonly cautions: readonly string[] } {
   const holders = members.map(({ patroni, database, slots }): SlotHolder => ({
     node: patroni.name,
     isPrimary: !database.recovering,

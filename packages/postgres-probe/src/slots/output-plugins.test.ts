@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { implyPlugins } from '../settings/implied-plugins.js';
 import { parseSettings } from '../settings/wanted-settings.js';
 import { fakeCluster } from '../test-support/fake-cluster.js';
-import { factsOf } from '../test-support/seen.js';
+import { factsOf } from '../test-support/observations.js';
 import { createClusterValues } from '../test-support/slots.js';
 
 const call = { token: 't', notAfter: 60_000 };

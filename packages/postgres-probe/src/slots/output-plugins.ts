@@ -2,7 +2,7 @@ import type { CallOptions } from '@moult/member-probe';
 import { z } from 'zod';
 import type { PostgresClient } from '../client/client.js';
 import type { ClusterSettings } from '../client/patroni.js';
-import type { MemberFacts } from '../gather/seen.js';
+import type { MemberFacts } from '../gather/observation.js';
 import { type ClusterOrigin, formatPatronictl } from '../health/printed-commands.js';
 import { readDeclaredSlots } from './declared.js';
 

@@ -2,9 +2,9 @@ import type { CallOptions } from '@moult/member-probe';
 import type { ClusterConnection } from '@moult/service';
 import { z } from 'zod';
 import { readLogicalSlots } from '../client/logical-slots.js';
-import { databaseAccess } from '../client/member.js';
+import { resolveDatabaseAccess } from '../client/member.js';
 import { PostgresRefused } from '../client/refusal.js';
-import { inSession, type Session } from '../client/session.js';
+import { runInSession, type Session } from '../client/session.js';
 import { slotName } from '../health/judge-member.js';
 import type { DecodingFiles } from './judge-copy.js';
 import type { SlotCopies } from './slot-keeper.js';
@@ -39,10 +39,10 @@ export function openSlotCopies(connection: ClusterConnection): SlotCopies {
     limits: CallOptions,
     work: (session: Session) => Promise<Value>,
   ): Promise<Value> => {
-    const access = await databaseAccess(connection, node);
+    const access = await resolveDatabaseAccess(connection, node);
     const asked = { member: node, question: 'PostgreSQL, logical slots' };
     const options = { deadlineMs: queryMs, ...limits, asked };
-    return inSession({ ...access, database: database ?? access.database }, options, async (session) => {
+    return runInSession({ ...access, database: database ?? access.database }, options, async (session) => {
       // Safety rule: a database's owner can set its `search_path`, and so replace a function that the superuser calls.
       await session.query('set search_path = pg_catalog');
       return work(session);

@@ -2,7 +2,7 @@ import { expect, test, vi } from 'vitest';
 import * as members from '../client/member.js';
 import { postgresRules } from '../driver/rules.js';
 import { postgres } from '../service/index.js';
-import { factsOf } from '../test-support/seen.js';
+import { factsOf } from '../test-support/observations.js';
 import { createSuccession, declaringFeed, feed, type SuccessionChanges } from '../test-support/slots.js';
 import * as slotCopies from './slot-copies.js';
 import { SlotKeeper } from './slot-keeper.js';
@@ -85,7 +85,7 @@ test.each([
   const { state, copies } = createKeeper(uncopied);
   const switchOver = vi.fn(() => Promise.resolve());
   vi.spyOn(slotCopies, 'openSlotCopies').mockReturnValue(copies);
-  vi.spyOn(members, 'postgresMember').mockImplementation((__, node) => {
+  vi.spyOn(members, 'connectToPostgres').mockImplementation((__, node) => {
     const answer = <Value>(value: Value) => vi.fn(() => Promise.resolve(value));
     const { database, patroni, members: listed } = factsOf(node);
     const client = { status: answer(database), patroni: answer(patroni), members: answer(listed) };

@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { until } from '@moult/member-fixture';
+import { pollUntil } from '@moult/member-fixture';
 import { Client } from 'pg';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { openPatroni, postgresMember } from '../client/member.js';
+import { openPatroni, connectToPostgres } from '../client/member.js';
 import { postgresDriver } from '../driver/driver.js';
 import { postgresRules } from '../driver/rules.js';
 import { clusterSettings } from '../settings/cluster-settings.js';
@@ -31,13 +31,13 @@ function createDriver() {
   return postgresDriver({
     rules: postgresRules,
     nodes: connection.nodes,
-    connect: (node) => postgresMember(connection, node),
+    connect: (node) => connectToPostgres(connection, node),
     now: Date.now,
     slotKeeper: new SlotKeeper({ copies, now: Date.now }),
   });
 }
 
-const look = () => createDriver().look(connectTo(cluster).nodes);
+const observe = () => createDriver().look(connectTo(cluster).nodes);
 const onPrimary = async (text: string) => (await cluster.leader()).query(text);
 
 async function requestSwitchover(to: Member) {
@@ -66,7 +66,7 @@ async function reinitialize(member: Member) {
   const request = { method: 'POST', path: '/reinitialize', headers, body: '{"force":true}' } as const;
   const [before] = await member.query('select pg_postmaster_start_time() as at');
   expect((await transport.request({ ...request, signal: AbortSignal.timeout(20_000) })).status).toBe(200);
-  await until('the new copy of the slot', async () => {
+  await pollUntil('the new copy of the slot', async () => {
     const rows = await member
       .query("select pg_postmaster_start_time() as at from pg_replication_slots where slot_name = 'feed'")
       .catch(() => []);
@@ -85,7 +85,7 @@ async function startFetcher(member: Member) {
 test('an existing slot is at risk until it is declared, and then keeps its position through restarts', async () => {
   await onPrimary("select pg_create_logical_replication_slot('feed', 'test_decoding')");
   await onPrimary('insert into events values (1)');
-  expect((await look()).atRisk).toMatchObject([{ name: 'feed' }]);
+  expect((await observe()).atRisk).toMatchObject([{ name: 'feed' }]);
   const restart = { max_connections: 50 };
   expect((await clusterSettings.plan?.(connectTo(cluster), restart))?.atRisk).toMatchObject([
     { name: 'feed' },
@@ -98,7 +98,7 @@ test('an existing slot is at risk until it is declared, and then keeps its posit
 
   expect(steps[0]).toContain('declaring the logical slots feed');
   expect(steps.at(-1)).toContain('restarting the primary');
-  expect((await look()).atRisk).toMatchObject([{ name: 'feed', lostBy: 'conversion' }]);
+  expect((await observe()).atRisk).toMatchObject([{ name: 'feed', lostBy: 'conversion' }]);
   await switchOver((await cluster.followers())[0]);
   expect(await consume()).toEqual([1]);
 }, 400_000);
@@ -205,10 +205,10 @@ test('a slot that exceeds max_slot_wal_keep_size is reported, and blocks no swit
   await primary.query("alter system set max_slot_wal_keep_size = '64MB'");
   await primary.query('select pg_reload_conf()');
   await primary.fillLog(45_000_000);
-  expect((await look()).cautions).toContainEqual(expect.stringContaining('feed retains'));
+  expect((await observe()).cautions).toContainEqual(expect.stringContaining('feed retains'));
   await primary.fillLog(45_000_000);
   await cluster.settled(2);
   await primary.query('checkpoint');
-  expect((await look()).cautions).toContainEqual(expect.stringContaining('feed is invalid'));
+  expect((await observe()).cautions).toContainEqual(expect.stringContaining('feed is invalid'));
   await switchOver((await cluster.followers())[0]);
 }, 240_000);

@@ -1,9 +1,9 @@
 import type { CallOptions } from '@moult/member-probe';
 import { type ClusterConnection, poll } from '@moult/service';
 import { z } from 'zod';
-import { databaseAccess, openPatroni } from '../client/member.js';
-import { changeSettings, type ClusterSettings, patroniSettings } from '../client/patroni.js';
-import { inSession } from '../client/session.js';
+import { resolveDatabaseAccess, openPatroni } from '../client/member.js';
+import { changeSettings, type ClusterSettings, readPatroniSettings } from '../client/patroni.js';
+import { runInSession } from '../client/session.js';
 
 /** The deadline of each request, and of the wait until Patroni has loaded the hook (ms). A change wakes Patroni at once. */
 const deadlineMs = 10_000;
@@ -39,19 +39,19 @@ export async function ensureStopHook(
   const options = { deadlineMs, ...limits };
   const asked = { member: node, question: 'PostgreSQL, logical slots' };
   const [socket] = socketRows.parse(
-    await inSession(
-      await databaseAccess(connection, node),
+    await runInSession(
+      await resolveDatabaseAccess(connection, node),
       { ...options, asked, shared: 'yes' },
       ({ query }) => query(socketQuery),
     ),
   );
   if (socket === undefined) return;
   const api = await openPatroni(connection, node);
-  if (hasHook(await patroniSettings(api, options))) return;
+  if (hasHook(await readPatroniSettings(api, options))) return;
   await changeSettings(api, { postgresql: { before_stop: buildHook(socket.folder) } }, options);
   await poll(
     async () =>
-      hasHook(await patroniSettings(api, options))
+      hasHook(await readPatroniSettings(api, options))
         ? { kind: 'done', value: null }
         : { kind: 'not-yet', because: 'it has not loaded before_stop' },
     { what: `Patroni on ${node}`, everyMs: 200, deadlineMs, signal: limits.signal },

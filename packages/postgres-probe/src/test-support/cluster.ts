@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { freeNetwork, removeMembers, startMembers, until } from '@moult/member-fixture';
+import { freeNetwork, removeMembers, startMembers, pollUntil } from '@moult/member-fixture';
 import { getContainerRuntimeClient } from 'testcontainers';
 import type { ClusterSettings } from '../client/patroni.js';
 import { look } from '../gather/gather.js';
@@ -60,7 +60,7 @@ export class Cluster implements AsyncDisposable {
 
   /** The member that leads, as all see it. */
   async leader(): Promise<Member> {
-    return until('a leader', async () => {
+    return pollUntil('a leader', async () => {
       const { leader } = await this.look();
       return leader === null ? null : this.member(leader);
     });
@@ -82,14 +82,14 @@ export class Cluster implements AsyncDisposable {
   /** Waits until the cluster is healthy, with so many synchronous standbys. */
   async settled(synchronous = 0): Promise<ClusterHealth> {
     let last: ClusterHealth | null = null;
-    const look = async (): Promise<ClusterHealth | null> => {
+    const observe = async (): Promise<ClusterHealth | null> => {
       // Without a pause, the polling would starve Patroni of CPU on a two-core host.
       await sleep(500);
       last = await this.look();
       const backed = last.members.filter(({ numbers }) => numbers?.role === 'synchronous').length;
       return last.kind === 'healthy' && backed >= synchronous ? last : null;
     };
-    return until('health', look).catch((error: unknown) => {
+    return pollUntil('health', observe).catch((error: unknown) => {
       throw new Error(JSON.stringify(last), { cause: error });
     });
   }

@@ -5,8 +5,8 @@ import type { ClusterSettings } from '../client/patroni.js';
 import { postgresDriver } from '../driver/driver.js';
 import type { PostgresDriverOptions } from '../driver/options.js';
 import { postgresRules } from '../driver/rules.js';
-import type { MemberFacts } from '../gather/seen.js';
-import { factsOf } from './seen.js';
+import type { MemberFacts } from '../gather/observation.js';
+import { factsOf } from './observations.js';
 
 /** How the three fake members differ from healthy ones. */
 export interface FakeOptions extends Partial<Pick<PostgresDriverOptions, 'adopted' | 'now' | 'vote'>> {

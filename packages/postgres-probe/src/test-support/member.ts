@@ -6,7 +6,7 @@ import { MemberContainer } from '@moult/member-fixture';
 import { GenericContainer, type StartedTestContainer, Wait } from 'testcontainers';
 import { z } from 'zod';
 import { postgresClient, type PostgresClient } from '../client/client.js';
-import { type DatabaseAccess, inSession } from '../client/session.js';
+import { type DatabaseAccess, runInSession } from '../client/session.js';
 import { leftovers } from './leftovers.js';
 import { postgresImage } from './postgres-image.js';
 
@@ -58,7 +58,9 @@ export class Member extends MemberContainer {
   /** Runs a statement as the superuser. */
   query(text: string, database = 'postgres'): Promise<readonly unknown[]> {
     const asked = { member: this.spec.node, question: text };
-    return inSession({ ...this.access, database }, { asked, deadlineMs: 20_000 }, ({ query }) => query(text));
+    return runInSession({ ...this.access, database }, { asked, deadlineMs: 20_000 }, ({ query }) =>
+      query(text),
+    );
   }
 
   /** Sets the member's Patroni tags and reloads Patroni's configuration. */

@@ -1,9 +1,9 @@
 import { MemberSilent } from '@moult/member-probe';
 import type { Subject } from '@moult/rolling-upgrade/conformance';
 import type { PostgresClient } from '../client/client.js';
-import type { MemberFacts } from '../gather/seen.js';
+import type { MemberFacts } from '../gather/observation.js';
 import { fakeCluster } from './fake-cluster.js';
-import { factsOf } from './seen.js';
+import { factsOf } from './observations.js';
 
 const nodes = ['pg-1', 'pg-2', 'pg-3'];
 

@@ -1,4 +1,4 @@
-import { fixtureImage, type PinnedPackage } from '@moult/member-fixture';
+import { ensureFixtureImage, type PinnedPackage } from '@moult/member-fixture';
 
 type Pin = readonly [name: string, version: string, sha256: string];
 
@@ -110,5 +110,5 @@ function pinned(suite: string, pins: readonly Pin[]): readonly PinnedPackage[] {
 /** The tag of an image with PostgreSQL 15, Patroni 4 and etcd 3.4. Its entry point is Python, which runs `node.py`. */
 export function postgresImage(): Promise<string> {
   const packages = [...pinned('bookworm', bookworm), ...pinned('trixie', trixie)];
-  return fixtureImage({ name: 'postgres-fixture', packages, program: '/usr/bin/python3.11' });
+  return ensureFixtureImage({ name: 'postgres-fixture', packages, program: '/usr/bin/python3.11' });
 }

@@ -2,8 +2,8 @@ import { randomBytes } from 'node:crypto';
 import { etcdSecretNames } from '@moult/etcd-probe/internal';
 import { workload as etcd } from '@moult/etcd-probe/internal/workload';
 import type { ClientCredentials, ClusterConnection, Workload, WorkloadConnection } from '@moult/service';
-import { databasePort, passwordNames, postgresMember } from '../client/member.js';
-import { poolThrough, PostgresPools } from './pools.js';
+import { databasePort, passwordNames, connectToPostgres } from '../client/member.js';
+import { openPool, PostgresPools } from './pools.js';
 import { postgresQuorumProbe, postgresTarget, table } from './traffic.js';
 
 const user = 'rehearsal';
@@ -11,7 +11,7 @@ const user = 'rehearsal';
 /** Deadline of one statement that prepares the cluster (ms). */
 const prepareMs = 10_000;
 
-async function authorityOf(connection: ClusterConnection): Promise<string> {
+async function readAuthorityFile(connection: ClusterConnection): Promise<string> {
   return (await connection.secrets()).get(etcdSecretNames.clientAuthority) ?? '';
 }
 
@@ -32,9 +32,9 @@ const asApplication = perConnection((connection) => {
   if (application === undefined) throw new Error('clients of PostgreSQL must connect as an application');
   const { password = '' } = application.credentials;
   return new PostgresPools(connection.nodes, async (node) =>
-    poolThrough(() => application.dial(node, databasePort), {
+    openPool(() => application.dial(node, databasePort), {
       node,
-      ca: await authorityOf(connection),
+      ca: await readAuthorityFile(connection),
       user,
       password,
     }),
@@ -47,7 +47,7 @@ const asOperator = perConnection((connection) => ({
     const password = (await connection.secrets()).get(passwordNames.superuser) ?? '';
     // The tunnel is looked up for each connection, because the node's instance may have been replaced.
     const dial = async () => (await connection.forward(node, databasePort))();
-    return poolThrough(dial, { node, ca: await authorityOf(connection), user: 'postgres', password });
+    return openPool(dial, { node, ca: await readAuthorityFile(connection), user: 'postgres', password });
   }),
 }));
 
@@ -82,7 +82,7 @@ export const workload: Workload = {
   quorumProbe: (node, connection) =>
     postgresQuorumProbe(etcd.quorumProbe(node, connection), asOperator(connection)),
   identify: async (node, connection, limits) => {
-    const database = await postgresMember(connection, node);
+    const database = await connectToPostgres(connection, node);
     const [{ nodeId }, { version }] = await Promise.all([
       etcd.identify(node, connection, limits),
       database.status(limits),

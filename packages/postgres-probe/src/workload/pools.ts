@@ -4,7 +4,7 @@ import type { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Answer } from '@moult/service';
 import { DatabaseError, Pool, type PoolConfig } from 'pg';
-import { untilAborted } from '@moult/member-probe/internal/workload';
+import { awaitUnlessAborted } from '@moult/member-probe/internal/workload';
 
 /** A statement and its values. */
 export type Statement = readonly [text: string, values?: readonly unknown[]];
@@ -32,10 +32,10 @@ const connectMs = 1_000;
 const silentMs = 5_000;
 
 /** The polling interval of the search for the primary (ms). */
-const lookEveryMs = 50;
+const searchEveryMs = 50;
 
 /** A `pg` pool that reaches a member through `dial`, by way of a loopback port. The member's certificate must name the node. */
-export async function poolThrough(
+export async function openPool(
   dial: () => Promise<Duplex>,
   {
     node,
@@ -79,7 +79,7 @@ export class PostgresPools {
   readonly #nodes: readonly string[];
   readonly #connect: (node: string) => Promise<MemberPool>;
   readonly #pools = new Map<string, Promise<MemberPool>>();
-  readonly #looks = new Map<string, Promise<boolean>>();
+  readonly #searches = new Map<string, Promise<boolean>>();
   #leader: string | null = null;
 
   constructor(nodes: readonly string[], connect: (node: string) => Promise<MemberPool>) {
@@ -93,10 +93,10 @@ export class PostgresPools {
     [text, values = []]: Statement,
     signal: AbortSignal,
   ): Promise<Answer<readonly Row[]>> {
-    const connecting = this.#pool(node).then((pool) => pool.connect());
+    const connecting = this.#openPool(node).then((pool) => pool.connect());
     let connection: MemberConnection;
     try {
-      connection = await untilAborted(connecting, signal);
+      connection = await awaitUnlessAborted(connecting, signal);
     } catch (error) {
       // Releases a connection that arrives after the deadline.
       connecting.then((late) => late.release()).catch(() => undefined);
@@ -109,7 +109,7 @@ export class PostgresPools {
       (error: unknown) => connection.release(isRolledBack(error) ? undefined : (error as Error)),
     );
     try {
-      return { kind: 'ok', result: (await untilAborted(asking, signal)).rows };
+      return { kind: 'ok', result: (await awaitUnlessAborted(asking, signal)).rows };
     } catch (error) {
       return { kind: isRolledBack(error) ? 'failed' : 'unknown', because: String(error) };
     }
@@ -127,7 +127,7 @@ export class PostgresPools {
         if (answer.kind === 'unknown') return answer;
         ({ because } = answer);
       }
-      await sleep(lookEveryMs, undefined, { signal }).catch(() => undefined);
+      await sleep(searchEveryMs, undefined, { signal }).catch(() => undefined);
     }
     return { kind: 'failed', because };
   }
@@ -137,7 +137,7 @@ export class PostgresPools {
       if (!(await this.#leads(node))) throw new Error(node);
       return node;
     });
-    return untilAborted(Promise.any(asked), signal).catch(() => null);
+    return awaitUnlessAborted(Promise.any(asked), signal).catch(() => null);
   }
 
   /**
@@ -145,17 +145,19 @@ export class PostgresPools {
    * would slow down the failover.
    */
   #leads(node: string): Promise<boolean> {
-    const known = this.#looks.get(node);
+    const known = this.#searches.get(node);
     if (known !== undefined) return known;
-    const look = this.at(node, ['select pg_is_in_recovery() as standby'], AbortSignal.timeout(silentMs)).then(
-      (answer) => answer.kind === 'ok' && answer.result[0]?.['standby'] === false,
-    );
-    this.#looks.set(node, look);
-    void look.then(() => setTimeout(() => this.#looks.delete(node), lookEveryMs).unref());
-    return look;
+    const observation = this.at(
+      node,
+      ['select pg_is_in_recovery() as standby'],
+      AbortSignal.timeout(silentMs),
+    ).then((answer) => answer.kind === 'ok' && answer.result[0]?.['standby'] === false);
+    this.#searches.set(node, observation);
+    void observation.then(() => setTimeout(() => this.#searches.delete(node), searchEveryMs).unref());
+    return observation;
   }
 
-  #pool(node: string): Promise<MemberPool> {
+  #openPool(node: string): Promise<MemberPool> {
     const known = this.#pools.get(node);
     if (known !== undefined) return known;
     const opening = this.#connect(node);

@@ -133,11 +133,11 @@ const says =
 test('a standby names the primary once that has reported its address', async () => {
   const { pools } = cluster({ a: says('10.0.0.1'), b: says('10.0.0.2') });
   const sight = { pools, addresses: new Map<string, string>() };
-  const look = async (node: string) => {
+  const observe = async (node: string) => {
     const answer = await postgresQuorumProbe(voteOf(node), sight).look(never);
     return answer.kind === 'ok' ? answer.result.leader : answer;
   };
-  expect([await look('b'), await look('a'), await look('b')]).toEqual([null, 'a', 'a']);
+  expect([await observe('b'), await observe('a'), await observe('b')]).toEqual([null, 'a', 'a']);
 });
 
 test('the first sample gets the caller’s whole deadline', async () => {

@@ -11,7 +11,7 @@ test('invalid credentials are reported first, with the next step', async () => {
   clients.sts.middlewareStack.add(() => () => Promise.reject(new Error('The security token is expired')), {
     step: 'initialize',
   });
-  const way = {
+  const route = {
     access,
     clients,
     region: 'us-east-1',
@@ -19,7 +19,7 @@ test('invalid credentials are reported first, with the next step', async () => {
     variables: {},
     say: () => undefined,
   };
-  await expect(resolveAccountParts(way)).rejects.toMatchObject({
+  await expect(resolveAccountParts(route)).rejects.toMatchObject({
     message: expect.stringMatching(/^AWS authentication failed: The security token is expired/) as string,
     next: 'aws sts get-caller-identity',
   });

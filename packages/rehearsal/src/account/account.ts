@@ -1,4 +1,4 @@
-import { callerIdentity, type Clients, ensureBucket, thisProcess } from '@moult/aws/internal';
+import { readCallerIdentity, type Clients, ensureBucket, thisProcess } from '@moult/aws/internal';
 import {
   type CloudAccess,
   defaultStateBucket,
@@ -54,7 +54,7 @@ export async function resolveAccountParts({
   variables,
   say,
 }: AccountAccess): Promise<AccountParts & { readonly account: string; readonly stateBucketOwner: string }> {
-  const { account } = await callerIdentity(clients.sts).catch((error: unknown) => {
+  const { account } = await readCallerIdentity(clients.sts).catch((error: unknown) => {
     const because = errorMessage(error);
     throw CommandFailed.of(
       'authentication-failed',
@@ -75,10 +75,10 @@ export async function resolveAccountParts({
  * Starts a rehearsal in an account: cleans up after killed rehearsals, and records this one before it creates any resource. From then on,
  * images built through `clients` carry its tags.
  */
-export async function openAccount(way: AccountAccess, lifeMs: number = usualLifeMs): Promise<Account> {
-  const parts = await resolveAccountParts(way);
+export async function openAccount(route: AccountAccess, lifeMs: number = usualLifeMs): Promise<Account> {
+  const parts = await resolveAccountParts(route);
   const { stateBucket, stateBucketOwner } = parts;
-  const { s3, ec2Reads } = way.clients;
+  const { s3, ec2Reads } = route.clients;
   await removeKilledRuns(parts);
   const environment = throwawayName();
   const expires = new Date(Date.now() + lifeMs).toISOString();

@@ -1,10 +1,10 @@
 import { DeleteTagsCommand, type EC2Client, paginateDescribeImages } from '@aws-sdk/client-ec2';
 import { poll, tagKeys } from '@moult/aws/internal';
-import { findMarked, imagesInUse, removeImage, removeLeftover } from '@moult/image-builder/internal';
+import { findMarked, listImagesInUse, removeImage, removeLeftover } from '@moult/image-builder/internal';
 import { rehearsalTag } from './tag-build-resources.js';
 
 /** Retry interval and timeout (ms) for deleting a resource. A dependency that blocks a deletion disappears within minutes. */
-const patience = { everyMs: 1_000, deadlineMs: 300_000 };
+const polling = { everyMs: 1_000, deadlineMs: 300_000 };
 
 /** Deletes the leftovers of a rehearsal's unfinished image builds, found by their build tag. Finished images no longer have that tag. */
 export async function removeKilledBuilds(
@@ -21,7 +21,7 @@ export async function removeKilledBuilds(
         await removeLeftover(client, leftover);
         return { kind: 'done', value: undefined };
       },
-      { ...patience, what: `the deletion of ${kind} ${id}` },
+      { ...polling, what: `the deletion of ${kind} ${id}` },
     );
   }
 }
@@ -33,7 +33,7 @@ export async function removeBuiltImages(
   say: (line: string) => void,
 ): Promise<void> {
   const built = await listImagesBuiltFor(client, environment);
-  const used = built.length === 0 ? new Set<string>() : await imagesInUse(client);
+  const used = built.length === 0 ? new Set<string>() : await listImagesInUse(client);
   for (const id of built) {
     if (used.has(id)) {
       say(`keeping image ${id}, because it is in use`);

@@ -17,7 +17,7 @@ export interface AccountParts {
  * Retry interval and timeout (ms) for deleting an environment. Terraform may outlive its killed rehearsal, and EC2 keeps listing deleted
  * resources for a while.
  */
-const patience = { everyMs: 2_000, deadlineMs: 900_000 };
+const polling = { everyMs: 2_000, deadlineMs: 900_000 };
 
 /**
  * Deletes a rehearsal's unfinished builds, its environment, then its images, then its record. Rejects with an Error that names the leftover resources; the record
@@ -37,7 +37,7 @@ export async function removeRun(parts: AccountParts, environment: string): Promi
       await removeEnvironment({ clients, stateBucket, say, signal, ...of });
       return { kind: 'not-yet', because: `leftover resources: ${left.join(', ')}` };
     },
-    { ...patience, what: `the removal of ${environment}` },
+    { ...polling, what: `the removal of ${environment}` },
   );
   await removeBuiltImages(clients.ec2Reads, environment, say);
   await removeRecord(clients.s3, stateBucket, environment);

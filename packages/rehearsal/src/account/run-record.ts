@@ -1,7 +1,7 @@
 import { GetObjectCommand, PutObjectCommand, type S3Client } from '@aws-sdk/client-s3';
 import {
   listObjects,
-  objectText,
+  readObjectText,
   type Owner,
   ownerState,
   ownerText,
@@ -51,7 +51,7 @@ export async function readRecords(s3: S3Client, bucket: string): Promise<readonl
     keys.map(async (Key) => {
       const name = `s3://${bucket}/${Key}`;
       const answer = await s3.send(new GetObjectCommand({ Bucket: bucket, Key }));
-      const text = (await objectText(answer, name)) ?? '';
+      const text = (await readObjectText(answer, name)) ?? '';
       const record = tryParseRecord(name, text, schema).kind === 'parsed' ? parseRecord(text) : null;
       if (record === null || keyOf(record.environment) !== Key)
         throw new Error(`${name} is not a valid rehearsal record. Inspect the object, then delete it.`);

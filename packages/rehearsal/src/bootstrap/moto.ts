@@ -4,7 +4,7 @@ import {
   describeSource,
   findOwnEnvironment,
   motoImage,
-  presentMoto,
+  findInstalledMoto,
   serveMoto,
   testedMoto,
 } from '@moult/local-cloud/internal/moto';
@@ -39,7 +39,7 @@ export async function probeMoto(machine: Machine, { needsPython = false } = {}):
 
 /** Starts and stops moto as the local cloud does. Throws with the reason if it is unsuitable. */
 async function tryPresentMoto({ env, stateDir, now }: Machine, needsPython: boolean): Promise<Found> {
-  const source = await presentMoto(env['PATH'] ?? '', env);
+  const source = await findInstalledMoto(env['PATH'] ?? '', env);
   if (source === undefined || (needsPython && source.kind === 'container'))
     throw new Error('moto was not found');
   const found = { kind: 'found', name, detail: `${testedMoto} (${describeSource(source)})` } as const;

@@ -107,7 +107,7 @@ test('on a Mac without Docker and moto, --cloud aws needs Terraform and then cal
 
 describe('a user who is not root', () => {
   const args = [moult, 'rehearse', 'prod', '--record', 'my $record.json'];
-  const typed = `env PATH="$PATH" HOME="$HOME" npx moult rehearse prod --record 'my $record.json'`;
+  const commandLine = `env PATH="$PATH" HOME="$HOME" npx moult rehearse prod --record 'my $record.json'`;
   const calls = () => readFile(join(folder, 'calls'), 'utf8').catch(() => '');
 
   async function installSudo(version = 'Sudo version 1.9.13p3'): Promise<void> {
@@ -133,7 +133,7 @@ describe('a user who is not root', () => {
 
   test('gets the same command under sudo without a terminal, and the names of the AWS variables', async () => {
     const { exitCode, stderr } = await run(ordinaryUser, args);
-    expect(stderr).toContain(`next: sudo --preserve-env ${typed}`);
+    expect(stderr).toContain(`next: sudo --preserve-env ${commandLine}`);
     expect(stderr).toContain('AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY');
     expect(stderr).not.toContain('planted');
     expect([exitCode, await calls()]).toEqual([1, '']);

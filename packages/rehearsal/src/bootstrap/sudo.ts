@@ -24,18 +24,18 @@ const restored = ['PATH', 'HOME'];
 /** Offers to repeat this command under sudo. Without a terminal, or if the user declines, the result has the command to run. */
 export async function offerSudo({ command, args, program }: Invocation): Promise<Offer> {
   const { env } = process;
-  const typed = [command, ...args.map(shellWord)].join(' ').replace(/ --$/, '');
+  const commandLine = [command, ...args.map(shellWord)].join(' ').replace(/ --$/, '');
   const sudo = await findOnPath({ env }, 'sudo');
   if (sudo === undefined)
     return {
       kind: 'not-run',
       reason: needsRoot,
-      next: `sudo is not installed, so log in as root and run: ${typed}`,
+      next: `sudo is not installed, so log in as root and run: ${commandLine}`,
     };
   const names = Object.keys(env).toSorted();
   const version = await execa(sudo, ['--version'], { all: true, reject: false, timeout: 20_000 });
   const preserve = choosePreserveOption(version.all, names);
-  const next = `sudo ${preserve} env ${restored.map((name) => `${name}="$${name}"`).join(' ')} ${typed}`;
+  const next = `sudo ${preserve} env ${restored.map((name) => `${name}="$${name}"`).join(' ')} ${commandLine}`;
   // Moult sets an `AWS_SDK_JS_` variable itself.
   const aws = names.filter((name) => /^AWS_(?!SDK_JS_)/.test(name));
   const reason = aws.length === 0 ? needsRoot : `${needsRoot} The command below keeps ${aws.join(', ')}.`;

@@ -1,4 +1,10 @@
-import { type Check, hasTerms, intervalsOf, type QuorumSeen, type TrafficSeen } from '@moult/report/internal';
+import {
+  type Check,
+  hasTerms,
+  intervalsOf,
+  type ObservedQuorum,
+  type ObservedTraffic,
+} from '@moult/report/internal';
 import { hasLeader, type Plan } from '@moult/rolling-upgrade/internal';
 import type { Evidence } from './evidence.js';
 import { samplingCheck, clientsActiveCheck } from './clients-active.js';
@@ -21,9 +27,9 @@ import { versionChecks } from './versions.js';
 /** The upgrade plan, with summaries of the members' health polls and of the client traffic. */
 export interface SummedUp {
   readonly plan: Plan;
-  readonly quorum: QuorumSeen | null;
+  readonly quorum: ObservedQuorum | null;
   /** Null without a workload. */
-  readonly traffic: TrafficSeen | null;
+  readonly traffic: ObservedTraffic | null;
 }
 
 /**

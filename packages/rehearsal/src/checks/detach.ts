@@ -1,10 +1,10 @@
 import type { Check } from '@moult/report/internal';
-import type { DetachSeen } from './evidence.js';
+import type { RecordedDetach } from './evidence.js';
 
 const name = 'no volume was detached by force';
 
 /** Checks that no volume was force-detached, which may lose unflushed writes. The engine never requests it. Pure. */
-export function detachCheck(detaches: readonly DetachSeen[] | null): readonly Check[] {
+export function detachCheck(detaches: readonly RecordedDetach[] | null): readonly Check[] {
   if (detaches === null) return [];
   const forced = detaches.filter((one) => one.forced === 'yes');
   if (forced.length > 0) {

@@ -14,7 +14,7 @@ import type { ClientsResult } from '../clients/messages.js';
 import type { RunRead } from '../watch/journal.js';
 
 /** A DetachVolume call, as the cloud recorded it. */
-export interface DetachSeen {
+export interface RecordedDetach {
   readonly time: string;
   readonly volume: string;
   readonly forced: 'yes' | 'no';
@@ -42,7 +42,7 @@ export interface Evidence {
   readonly replicationFactor?: number;
   readonly loaded: { readonly values: ReadonlyMap<string, string>; readonly readBack: ReadBack };
   /** The DetachVolume calls made during the rehearsal; null if the cloud has no readable log of API calls. */
-  readonly detaches: readonly DetachSeen[] | null;
+  readonly detaches: readonly RecordedDetach[] | null;
   /** The scenario's own checks. */
   readonly scenario: ReportParts['checks'];
   /** Whether the scenario disrupts leaders on purpose (`disturbed`). If so, the check on the number of elections is skipped. */

@@ -1,8 +1,8 @@
 import type { Check, Stretch } from '@moult/report/internal';
-import { type HostSeen, seconds, waitsIn } from '../host/waits.js';
+import { type HostLoad, seconds, waitsIn } from '../host/waits.js';
 
 /** Reports how long each process waited for the host's CPU or disk. Empty if nothing could be measured. Pure. */
-export function hostCheck({ measured, waits, pressure }: HostSeen, window: Stretch): readonly Check[] {
+export function hostCheck({ measured, waits, pressure }: HostLoad, window: Stretch): readonly Check[] {
   if (measured.length === 0) return [];
   const each = [...measured].sort().map(
     (who) =>

@@ -1,4 +1,4 @@
-import type { Check, QuorumSeen } from '@moult/report/internal';
+import type { Check, ObservedQuorum } from '@moult/report/internal';
 import { describeWaits } from '../host/waits.js';
 import { type SpeedRules, describeBusyHost } from './speed.js';
 
@@ -9,7 +9,7 @@ const electionMs = { least: 1_000, most: 2_000 };
  * Checks that an upgrade with leadership transfer advanced the Raft term exactly once. An extra election is blamed on an overloaded host
  * if, just before it, processes waited for CPU or disk for at least half of the minimum election timeout. Pure.
  */
-export function handoverCheck(quorum: QuorumSeen | null, rules: SpeedRules): readonly Check[] {
+export function handoverCheck(quorum: ObservedQuorum | null, rules: SpeedRules): readonly Check[] {
   if (quorum === null) return [];
   const { leaderChanges, termIncrements, reigns } = quorum;
   const name = 'leadership was transferred once, with no other election';

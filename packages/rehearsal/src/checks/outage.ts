@@ -1,5 +1,5 @@
 import { type Interval, longestGaps, silences } from '@moult/history-checker/internal';
-import type { Check, TrafficSeen } from '@moult/report/internal';
+import type { Check, ObservedTraffic } from '@moult/report/internal';
 import { seconds } from '../host/waits.js';
 import type { TrafficRecord } from '../traffic/traffic.js';
 import { judgeOverBudget, type SpeedRules, type Timed } from './speed.js';
@@ -7,7 +7,7 @@ import { judgeOverBudget, type SpeedRules, type Timed } from './speed.js';
 /** The clients' traffic, and the time spans of the upgrade steps that ran meanwhile. */
 export interface OutageParts {
   readonly record: TrafficRecord;
-  readonly traffic: TrafficSeen | null;
+  readonly traffic: ObservedTraffic | null;
   readonly intervals: readonly Interval[];
 }
 

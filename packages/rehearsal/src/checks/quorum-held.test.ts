@@ -1,5 +1,5 @@
 import type { Operation } from '@moult/history-checker/internal';
-import type { QuorumSeen, Stretch } from '@moult/report/internal';
+import type { ObservedQuorum, Stretch } from '@moult/report/internal';
 import type { Entry } from '@moult/rolling-upgrade/internal';
 import { beforeAll, expect, test } from 'vitest';
 import type { Evidence } from './evidence.js';
@@ -32,10 +32,10 @@ function judged(
   const other = ['kv-1', 'kv-2', 'kv-3'].find((node) => node !== down.node) ?? '';
   const window = { from: record.schedule.from, to: record.schedule.to };
   const voters = voterCounts(votes ? [down] : [down, silent], 3, window);
-  const sampled = (node: string, out: Stretch): QuorumSeen['nodes'][number] => {
+  const sampled = (node: string, out: Stretch): ObservedQuorum['nodes'][number] => {
     return { node, out: [out], outMs: out.to - out.from, termIncrements: 0, leaderChanges: 0 };
   };
-  const quorum: QuorumSeen = {
+  const quorum: ObservedQuorum = {
     ...window,
     everyMs: 100,
     members: 3,

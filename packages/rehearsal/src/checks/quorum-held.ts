@@ -1,5 +1,5 @@
 import { silences } from '@moult/history-checker/internal';
-import type { Check, QuorumSeen, Stretch } from '@moult/report/internal';
+import type { Check, ObservedQuorum, Stretch } from '@moult/report/internal';
 import { type Entry, type Plan, quorumOf } from '@moult/rolling-upgrade/internal';
 import { seconds } from '../host/waits.js';
 import { computeToleranceMs } from '../traffic/absences.js';
@@ -12,7 +12,7 @@ const name = 'the quorum held throughout';
 
 /** The inputs of the quorum check. */
 export interface QuorumParts {
-  readonly quorum: QuorumSeen;
+  readonly quorum: ObservedQuorum;
   readonly plan: Plan;
   readonly runs: readonly (readonly Entry[])[];
   readonly record: TrafficRecord;
@@ -61,7 +61,7 @@ export function quorumCheck(parts: QuorumParts, rules: SpeedRules): Check {
 
 /** The outages that the run is responsible for: of a node that it took down, and of a node that was out when it took another down. */
 function outagesCausedByRun(
-  nodes: QuorumSeen['nodes'],
+  nodes: ObservedQuorum['nodes'],
   runs: QuorumParts['runs'],
   freshMs: number,
 ): readonly Stretch[] {

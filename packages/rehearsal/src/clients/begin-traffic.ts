@@ -57,11 +57,11 @@ export async function beginKeyValueTraffic(
 /** Starts the script `workload.write`, if there is one, and waits for its first acknowledgement. Rejects if none comes. */
 export async function beginScriptedTraffic(
   { scripts }: ScriptedWorkload,
-  { order: { way, longestMs = defaultTraffic.longestMs }, probes, live }: TrafficInputs,
+  { order: { route, longestMs = defaultTraffic.longestMs }, probes, live }: TrafficInputs,
 ): Promise<RunningTraffic> {
   await connectProbes(probes, AbortSignal.timeout(connectMs));
   if (scripts === undefined) return beginNoTraffic();
-  const runner = createScriptRunner(scripts, way);
+  const runner = createScriptRunner(scripts, route);
   await runner.install();
   const { prefix } = runner.inputs;
   const writer = new ScriptWriter({

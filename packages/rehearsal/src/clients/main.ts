@@ -33,18 +33,18 @@ process.on('message', (message: ToClients) => {
 
 /** Runs the client traffic and the health polling of the members until the parent process sends the stop message. */
 async function begin(order: ClientsOrder): Promise<void> {
-  const { way, longestMs = defaultTraffic.longestMs } = order;
+  const { route, longestMs = defaultTraffic.longestMs } = order;
   raisePriority();
-  const { service, workload } = await loadWorkload(way);
-  const clients = newClients(way.client);
-  if (way.stateBucketOwner !== undefined) expectBucketOwner(clients.s3, way.stateBucketOwner);
+  const { service, workload } = await loadWorkload(route);
+  const clients = newClients(route.client);
+  if (route.stateBucketOwner !== undefined) expectBucketOwner(clients.s3, route.stateBucketOwner);
   await using cluster: ObservedCluster = openForObservation({
-    ...way,
-    ...sshRoute(way.asked),
+    ...route,
+    ...sshRoute(route.asked),
     clients,
     service,
   });
-  const reach = withApplication(cluster.reach, way);
+  const reach = withApplication(cluster.reach, route);
   const live = new LiveWatch(processClock);
   let inPlace = reach.nodes;
   const probes = reach.nodes.map((node) => live.observeSamples(workload.quorumProbe(node, reach)));

@@ -1,6 +1,6 @@
 import type { CloudAccess, ClusterTarget, SshRouteRequest } from '@moult/operator/internal';
 import type { HostOrder } from '../host/host-watch.js';
-import type { HostSeen } from '../host/waits.js';
+import type { HostLoad } from '../host/waits.js';
 import type { DescriptionSource } from '../service/load-service.js';
 import type { QuorumSample } from '../traffic/sampler.js';
 import type { TrafficRecord } from '../traffic/traffic.js';
@@ -11,7 +11,7 @@ import type { LiveStatus } from '../watch/live-status.js';
 export interface ClientsResult {
   readonly record: TrafficRecord;
   readonly samples: readonly QuorumSample[];
-  readonly host: HostSeen;
+  readonly host: HostLoad;
 }
 
 /** The serialisable part of a cluster target, for the clients' process. */
@@ -31,7 +31,7 @@ export interface ClusterRoute extends Omit<ClusterTarget, 'clients' | 'login' | 
 
 /** The instructions that a rehearsal sends to the child process that generates client traffic. */
 export interface ClientsOrder {
-  readonly way: ClusterRoute;
+  readonly route: ClusterRoute;
   readonly seed: number;
   /** The prefix of all keys that the clients write. No key with this prefix exists at the start. */
   readonly prefix: string;

@@ -26,7 +26,7 @@ export interface RunningClients extends Disposable {
 }
 
 /** Timeout for starting and for stopping (ms). Loading the sources takes seconds on a busy host. */
-const patienceMs = 60_000;
+const timeoutMs = 60_000;
 
 /** The clients' process, waiting for its instructions. Disposal kills it. */
 export interface ClientsProcess extends Disposable {
@@ -66,7 +66,7 @@ export async function startClients(
   });
   try {
     tell(child, { kind: 'begin', order });
-    await Promise.race([hear(child, 'begun', patienceMs + firstWriteMs), died]);
+    await Promise.race([hear(child, 'begun', timeoutMs + firstWriteMs), died]);
   } catch (error) {
     sent[Symbol.dispose]();
     throw error;
@@ -78,7 +78,7 @@ export async function startClients(
     machines: (containers) => tell(child, { kind: 'machines', containers }),
     stop: async () => {
       tell(child, { kind: 'stop' });
-      const { watched } = await Promise.race([hear(child, 'ended', patienceMs), died]);
+      const { watched } = await Promise.race([hear(child, 'ended', timeoutMs), died]);
       return watched;
     },
   };

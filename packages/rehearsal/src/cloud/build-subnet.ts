@@ -14,13 +14,13 @@ import {
   type TagSpecification,
 } from '@aws-sdk/client-ec2';
 import {
-  availableZones,
+  listAvailableZones,
   poll,
   removeResource,
   type Resource,
   resourceKinds,
   tagKeys,
-  zonesWith,
+  listZonesOffering,
 } from '@moult/aws/internal';
 import { tagList } from '@moult/image-builder/internal';
 import type { RehearsalCloud } from './rehearsal-cloud.js';
@@ -98,8 +98,8 @@ export async function createLocalSubnet(ec2: EC2Client): Promise<string | undefi
 
 /** A zone that offers the instance types. If there is none, EC2 chooses, and the build then refuses with the reason. */
 async function chooseZone(ec2: EC2Client, { instanceTypes }: BuildNeeds): Promise<string | undefined> {
-  const offered = await Promise.all(instanceTypes.map((type) => zonesWith(ec2, type)));
-  return (await availableZones(ec2)).find((zone) => offered.every((zones) => zones.includes(zone)));
+  const offered = await Promise.all(instanceTypes.map((type) => listZonesOffering(ec2, type)));
+  return (await listAvailableZones(ec2)).find((zone) => offered.every((zones) => zones.includes(zone)));
 }
 
 /** Creates a VPC with one subnet whose instances get public addresses, as in a default VPC. Returns the resources. */

@@ -59,7 +59,7 @@ async function openAccountOrClose(
   { region, copy, say }: CloudRequest,
 ): Promise<Account> {
   try {
-    const way = {
+    const route = {
       access,
       clients,
       region,
@@ -69,7 +69,7 @@ async function openAccountOrClose(
       variables: process.env,
       say,
     };
-    return await openAccount(way, copy?.lifeMs);
+    return await openAccount(route, copy?.lifeMs);
   } catch (error) {
     closeClients(clients);
     throw error;

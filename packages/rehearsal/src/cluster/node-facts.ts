@@ -1,7 +1,7 @@
 import { DescribeInstancesCommand, type Instance } from '@aws-sdk/client-ec2';
 import { type Clients, tagKeys } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
-import type { NodeSeen } from '@moult/report/internal';
+import type { ObservedNode } from '@moult/report/internal';
 import type { ClusterConnection } from '@moult/service';
 import type { RehearsedService } from '../rehearsed-service.js';
 
@@ -25,9 +25,9 @@ export async function observeNodes({
   service,
   description,
   reach,
-}: NodeQuery): Promise<ReadonlyMap<string, NodeSeen>> {
+}: NodeQuery): Promise<ReadonlyMap<string, ObservedNode>> {
   const instances = await listRunningInstances(clients.ec2Reads, description);
-  const seen = description.nodes.map(async (node): Promise<[string, NodeSeen]> => {
+  const seen = description.nodes.map(async (node): Promise<[string, ObservedNode]> => {
     const own = instances.filter(({ Tags = [] }) =>
       Tags.some(({ Key, Value }) => Key === tagKeys.node && Value === node.name),
     );
@@ -62,7 +62,7 @@ async function listRunningInstances(
 export function attachmentsOf(
   { volumeId, serviceAddress }: Pick<NodeWanted, 'volumeId' | 'serviceAddress'>,
   instances: readonly Instance[],
-): Pick<NodeSeen, 'instance' | 'volume' | 'address'> {
+): Pick<ObservedNode, 'instance' | 'volume' | 'address'> {
   const seen = instances.map((instance) => ({
     instance: instance.InstanceId ?? null,
     volume: preferred(volumeId, dataVolumesOf(instance)),

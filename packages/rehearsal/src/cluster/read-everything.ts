@@ -12,7 +12,7 @@ export interface ReadEverything {
 }
 
 /** Timeouts for reading keys back. A verified member responds in milliseconds; five seconds allow for a busy host. */
-const limits = { clock: processClock, deadlineMs: 5_000, patienceMs: 15_000 };
+const limits = { clock: processClock, deadlineMs: 5_000, catchUpMs: 15_000 };
 
 /** Concurrent readers. Read sequentially through tunnels, a few hundred keys on five members take a minute. */
 const readers = 8;

@@ -4,7 +4,7 @@ import { findUnderReplicatedKeys } from '../checks/replicas.js';
 import type { ReadBack } from '../traffic/read-back.js';
 
 /** Retries for reading the replicas. A replica that timed out gets the write later from its coordinator, which takes up to half a minute. */
-const patience = { tries: 12, everyMs: 5_000 };
+const polling = { tries: 12, everyMs: 5_000 };
 
 /** The copies of the rehearsal's keys. */
 interface Copies {
@@ -26,8 +26,8 @@ export async function readReplicas(
       if (typeof copy === 'string') return { kind: 'unreadable', member, key: 'its copy', because: copy };
       members.set(member, new Map([...copy].map(([key, value]) => [key, { value }])));
     }
-    if (tries === patience.tries || findUnderReplicatedKeys(values, members, factor).length === 0)
+    if (tries === polling.tries || findUnderReplicatedKeys(values, members, factor).length === 0)
       return { kind: 'read', members };
-    await sleep(patience.everyMs);
+    await sleep(polling.everyMs);
   }
 }

@@ -33,15 +33,15 @@ export async function readData(
   written: Parameters<typeof acknowledgedValues>[0],
   {
     prefix,
-    way,
+    route,
     signal,
-  }: { readonly prefix: string; readonly way: ClusterRoute; readonly signal: AbortSignal },
+  }: { readonly prefix: string; readonly route: ClusterRoute; readonly signal: AbortSignal },
 ): Promise<ReadEverything> {
   const { replicas, scripted } = service;
   const both = (copies: ReadBack): ReadEverything => ({ traffic: copies, loaded: copies });
   if (scripted?.scripts !== undefined)
     return both(
-      await listKeys(createScriptRunner(scripted.scripts, way), acknowledgedValues(written), signal),
+      await listKeys(createScriptRunner(scripted.scripts, route), acknowledgedValues(written), signal),
     );
   if (scripted !== undefined) return both({ kind: 'read', members: new Map() });
   if (replicas === undefined)

@@ -15,7 +15,7 @@ import type { RehearsedService } from '../rehearsed-service.js';
 export interface WatchedCluster extends AsyncDisposable {
   readonly reach: WorkloadConnection;
   /** The route to the members, in a form that can be sent to the clients' process. */
-  readonly way: ClusterRoute;
+  readonly route: ClusterRoute;
 }
 
 /** Connects to a cluster as the rehearsal's clients do. Clients with their own credentials get a machine, which disposal terminates. */
@@ -25,8 +25,8 @@ export async function watchWithClients(
   { listedAs, admit, own }: Pick<RehearsedService, 'admit' | 'listedAs' | 'own'>,
 ): Promise<WatchedCluster> {
   const cluster = await watchCluster(session, description);
-  const route = { ...cluster.way, listedAs, described: own?.described };
-  if (admit === undefined) return { ...cluster, way: route };
+  const route = { ...cluster.route, listedAs, described: own?.described };
+  if (admit === undefined) return { ...cluster, route };
   try {
     const credentials = await admit(session, cluster.reach);
     const machine = await launchClientsMachine(session, description);
@@ -38,7 +38,7 @@ export async function watchWithClients(
         await machine[Symbol.asyncDispose]();
       }
     };
-    return { reach: withApplication(cluster.reach, way), way, [Symbol.asyncDispose]: close };
+    return { reach: withApplication(cluster.reach, way), route: way, [Symbol.asyncDispose]: close };
   } catch (error) {
     await cluster[Symbol.asyncDispose]();
     throw error;
@@ -48,11 +48,11 @@ export async function watchWithClients(
 /** Connects to other members of a watched cluster, with the same credentials. */
 export async function watchMembers(
   session: ClusterSession,
-  { way }: WatchedCluster,
+  { route }: WatchedCluster,
   description: ClusterDescription,
 ): Promise<WatchedCluster> {
   const cluster = await watchCluster(session, description);
-  return { ...cluster, reach: withApplication(cluster.reach, { ...way, description }) };
+  return { ...cluster, reach: withApplication(cluster.reach, { ...route, description }) };
 }
 
 /** Connects to every member of a cluster as the operator. */
@@ -85,7 +85,7 @@ export async function watchCluster(
   });
   return {
     reach,
-    way: {
+    route: {
       ...there,
       stateBucketOwner: config.stateBucketOwner ?? session.account,
       asked,

@@ -3,7 +3,7 @@ import type { TrafficClock } from '../traffic/clock.js';
 import { DiskProbe } from './disk-probe.js';
 import { type Sought, ThreadFinder } from './find-threads.js';
 import { Schedstat, ThreadWaits } from './thread-waits.js';
-import { type HostSeen, parties, type Wait } from './waits.js';
+import { type HostLoad, parties, type Wait } from './waits.js';
 
 /** The settings for measuring the host's load. */
 export interface HostOrder {
@@ -60,7 +60,7 @@ export class HostWatch {
     this.#searched = -Infinity;
   }
 
-  async stop(): Promise<HostSeen> {
+  async stop(): Promise<HostLoad> {
     this.#forget();
     this.#read();
     this.#threads[Symbol.dispose]();

@@ -33,7 +33,7 @@ export function followMachines(
   tell: (containers: ReadonlyMap<string, string>) => void,
 ): Disposable {
   let told = '';
-  const look = async (): Promise<void> => {
+  const observe = async (): Promise<void> => {
     const machines = machinesOfNodes(nodes, cloud.machines());
     const now = [...machines].join();
     if (now === told) return;
@@ -42,8 +42,8 @@ export function followMachines(
     tell(containers);
   };
   // If Docker does not respond, the next poll retries. Until then no member's CPU waits are measured, so no delay is blamed on them.
-  const timer = setInterval(() => void look().catch(() => undefined), everyMs).unref();
-  void look().catch(() => undefined);
+  const timer = setInterval(() => void observe().catch(() => undefined), everyMs).unref();
+  void observe().catch(() => undefined);
   return { [Symbol.dispose]: () => clearInterval(timer) };
 }
 

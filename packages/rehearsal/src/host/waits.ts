@@ -15,7 +15,7 @@ export interface Wait extends Stretch {
 }
 
 /** The host's load while the clients ran. */
-export interface HostSeen {
+export interface HostLoad {
   /** The nodes and processes whose waits could be measured. */
   readonly measured: readonly string[];
   readonly waits: readonly Wait[];
@@ -27,7 +27,7 @@ export interface HostSeen {
 }
 
 /** The host load to report if nothing could be measured. With it, no write pause is blamed on the host. */
-export const nothingMeasured: HostSeen = { measured: [], waits: [], pressure: null };
+export const nothingMeasured: HostLoad = { measured: [], waits: [], pressure: null };
 
 /** The total wait within a time span, and each party's share. */
 export interface WaitSummary {

@@ -5,7 +5,7 @@ import {
   type Leftovers,
   leftoversOf,
   describeLeftovers,
-  lookForLeftovers,
+  searchForLeftovers,
 } from './leftovers.js';
 
 const nothing: Leftovers = { kind: 'nothing' };
@@ -20,7 +20,7 @@ test('leftovers from one search count, whatever the others found', () => {
 });
 
 test('a failed search is not reported as finding nothing', async () => {
-  const failed = await lookForLeftovers(() => Promise.reject(new Error('no losetup here')));
+  const failed = await searchForLeftovers(() => Promise.reject(new Error('no losetup here')));
   expect(failed).toEqual(blind);
   expect(mergeLeftovers([nothing, failed, { kind: 'kept' }])).toEqual(blind);
   expect(leftoversCheck(blind)).toMatchObject([{ held: 'undecided', evidence: 'no losetup here' }]);

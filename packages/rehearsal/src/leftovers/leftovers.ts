@@ -15,9 +15,9 @@ export function leftoversOf(what: readonly string[]): Leftovers {
 }
 
 /** Runs a search. A failed search is reported as such, never as having found nothing. */
-export async function lookForLeftovers(look: () => Promise<readonly string[]>): Promise<Leftovers> {
+export async function searchForLeftovers(observe: () => Promise<readonly string[]>): Promise<Leftovers> {
   try {
-    return leftoversOf(await look());
+    return leftoversOf(await observe());
   } catch (error) {
     return { kind: 'not-looked', because: errorMessage(error) };
   }
@@ -27,11 +27,11 @@ export async function lookForLeftovers(look: () => Promise<readonly string[]>): 
  * Merges the results of several searches for leftover resources. Found resources take precedence, then a failed search, then an environment
  * kept on purpose. Pure.
  */
-export function mergeLeftovers(looks: readonly Leftovers[]): Leftovers {
-  const what = looks.flatMap((one) => (one.kind === 'some' ? one.what : []));
+export function mergeLeftovers(observations: readonly Leftovers[]): Leftovers {
+  const what = observations.flatMap((one) => (one.kind === 'some' ? one.what : []));
   if (what.length > 0) return { kind: 'some', what };
-  const blind = looks.find(({ kind }) => kind === 'not-looked');
-  return blind ?? looks.find(({ kind }) => kind === 'kept') ?? { kind: 'nothing' };
+  const blind = observations.find(({ kind }) => kind === 'not-looked');
+  return blind ?? observations.find(({ kind }) => kind === 'kept') ?? { kind: 'nothing' };
 }
 
 /** Describes the result in one sentence. Pure. */

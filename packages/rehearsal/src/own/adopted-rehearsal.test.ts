@@ -19,7 +19,7 @@ test('only the rehearsal of an adopted cluster needs no local cloud', async () =
   if (read.kind !== 'request') throw new Error(read.because.join(' '));
   const invoked = { folder, args: [], variables: {}, say: () => undefined };
   const isAdopted = (environment: string, cluster: string): Promise<boolean> =>
-    namesAdoptedCluster(read.request, { ...invoked, typed: { environment, cluster } });
+    namesAdoptedCluster(read.request, { ...invoked, given: { environment, cluster } });
   expect(await isAdopted('prod', 'legacy')).toBe(true);
   expect(await isAdopted('prod', 'orders')).toBe(false);
   expect(await isAdopted('test', 'legacy')).toBe(false);

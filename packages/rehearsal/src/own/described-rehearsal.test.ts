@@ -54,7 +54,7 @@ async function choose({ folder }: ProjectFolder, flags = {}): Promise<NonNullabl
   const subject = await chooseSubject(read.request, {
     folder,
     args: [],
-    typed: {},
+    given: {},
     variables: {},
     say: () => undefined,
   });

@@ -5,7 +5,7 @@ import {
   ConfigUnreadable,
   type CopySource,
   type DefinedCluster,
-  definedCluster,
+  resolveDefinedCluster,
   differences,
   loadClusters,
   moultBuild,
@@ -28,7 +28,7 @@ import { loadCopySource, type Start, chooseStart } from './start.js';
 import { rehearsedRollout, substitute, type Substituted, substituteForCopy } from './substitutions.js';
 
 /** The options as given on the command line, before defaults apply. */
-export interface TypedOptions {
+export interface GivenOptions {
   readonly environment?: string | undefined;
   readonly cluster?: string;
   readonly from?: string;
@@ -45,7 +45,7 @@ export interface TypedOptions {
 export interface Invoked {
   readonly folder: string;
   readonly args: readonly string[];
-  readonly typed: TypedOptions;
+  readonly given: GivenOptions;
   readonly variables: NodeJS.ProcessEnv;
   readonly say: (line: string) => void;
 }
@@ -68,7 +68,7 @@ export async function chooseSubject(
   try {
     const cluster = await chooseCluster(request, invoked);
     if (cluster === null) return { kind: 'rehearsal', request };
-    const { from, dataFrom, hooks } = invoked.typed;
+    const { from, dataFrom, hooks } = invoked.given;
     if (cluster.adopted === null) {
       const copy = dataFrom === undefined ? null : await readCopy(cluster);
       return { kind: 'rehearsal', request: await buildOwnRequest(request, cluster, invoked, copy) };
@@ -98,23 +98,23 @@ function toCommandError(error: unknown): unknown {
 
 async function chooseCluster(
   { cleanUp, yes }: RehearsalRequest,
-  { folder: workingFolder, args, typed, variables }: Invoked,
+  { folder: workingFolder, args, given: flags, variables }: Invoked,
 ): Promise<DefinedCluster | null> {
   const folder = findProjectFolder(workingFolder);
-  const isBuiltIn = typed.service !== undefined || cleanUp;
+  const isBuiltIn = flags.service !== undefined || cleanUp;
   const all = isBuiltIn ? [] : await loadClusters(folder);
   if (all.length === 0) {
     const builtInFlag = cleanUp ? '--clean-up' : '--service';
     refuseOwnOptions(
-      typed,
+      flags,
       isBuiltIn
         ? `omit them, or omit ${builtInFlag}`
         : 'this folder defines none, so omit them, or run moult init SERVICE',
     );
     return null;
   }
-  const { environment } = typed;
-  const written = selectCluster(all, typed);
+  const { environment } = flags;
+  const written = selectCluster(all, flags);
   if (environment === undefined && written.image?.id !== undefined)
     throw invalidInput(
       `${written.name} is adopted: name one of its environments (${Object.keys(written.environments).join(', ')}).`,
@@ -122,10 +122,14 @@ async function chooseCluster(
   // `--cloud` and `--region` are not passed on, because they choose where the rehearsal runs and must not override the environment's
   // settings.
   const line = { args: ['rehearse', ...args], options: yes ? { yes } : {}, environment: variables };
-  return definedCluster({ ...line, services: listServices(folder), folder }, written, environment ?? null);
+  return resolveDefinedCluster(
+    { ...line, services: listServices(folder), folder },
+    written,
+    environment ?? null,
+  );
 }
 
-function refuseOwnOptions({ environment, cluster, from, record, hooks }: TypedOptions, remedy: string): void {
+function refuseOwnOptions({ environment, cluster, from, record, hooks }: GivenOptions, remedy: string): void {
   if ((environment ?? cluster ?? from ?? record ?? hooks) === undefined) return;
   throw invalidInput(
     `An environment, --cluster, --from, --data-from, --hooks and --record are for a cluster of moult.config.ts: ${remedy}.`,
@@ -138,16 +142,16 @@ async function buildOwnRequest(
   invoked: Invoked,
   copy: CopySource | null,
 ): Promise<RehearsalRequest> {
-  const { typed, say } = invoked;
-  const { cloud, region, substituted } = choosePlace(request, typed.region ?? cluster.access.region, copy);
+  const { given: flags, say } = invoked;
+  const { cloud, region, substituted } = choosePlace(request, flags.region ?? cluster.access.region, copy);
   const start = await chooseStart(
     cluster,
-    typed.from,
+    flags.from,
     copy === null ? undefined : () => Promise.resolve(copy.running),
   );
   refuseChange(start, cluster);
   refuseScenario(requireScenario(request.scenario), cluster);
-  const overrides = overridesOf(request, typed, start.source.definition.nodes !== cluster.definition.nodes);
+  const overrides = overridesOf(request, flags, start.source.definition.nodes !== cluster.definition.nodes);
   const [from, to] = [
     { ...start.source.definition, ...overrides },
     { ...cluster.definition, ...overrides },
@@ -162,7 +166,7 @@ async function buildOwnRequest(
     from: { definition: first.definition, contents: start.source.contents },
     to: { definition: second.definition, contents: cluster.contents },
     settings,
-    ...rehearsedChecks(cluster, typed),
+    ...rehearsedChecks(cluster, flags),
   });
   if (!request.quiet) for (const line of startLines(start, cluster, to)) say(line);
   const recording = {
@@ -184,7 +188,7 @@ async function buildOwnRequest(
     region,
     own: {
       service: copy === null ? service : isolateCopy(service, copy),
-      selection: selectionOf(cluster, start, typed),
+      selection: selectionOf(cluster, start, flags),
       substitutions: recording.substitutions,
       conclude: (result) => recordResult(recording, result, new Date()),
     },
@@ -221,14 +225,14 @@ function choosePlace(
  */
 function overridesOf(
   { nodes, strategy, scenario }: RehearsalRequest,
-  typed: TypedOptions,
+  flags: GivenOptions,
   isResize: boolean,
 ): Partial<Layout> {
-  if (isResize && (scenario !== plainUpgrade.name || typed.nodes !== undefined))
+  if (isResize && (scenario !== plainUpgrade.name || flags.nodes !== undefined))
     throw invalidInput('A resize has only the default scenario: omit --scenario and --nodes.');
   return {
-    ...(typed.nodes !== undefined || nodes !== plainUpgrade.nodes ? { nodes } : {}),
-    ...(typed.strategy !== undefined || strategy !== plainUpgrade.strategy ? { strategy } : {}),
+    ...(flags.nodes !== undefined || nodes !== plainUpgrade.nodes ? { nodes } : {}),
+    ...(flags.strategy !== undefined || strategy !== plainUpgrade.strategy ? { strategy } : {}),
   };
 }
 
@@ -261,19 +265,19 @@ function startLines(
 function selectionOf(
   { environment, definition }: DefinedCluster,
   { commit }: Start,
-  typed: TypedOptions,
+  given: GivenOptions,
 ): string {
-  const { nodes, strategy, record } = typed;
+  const { nodes, strategy, record } = given;
   const flags = Object.entries({ cluster: definition.name, from: commit, record, nodes, strategy }).flatMap(
     ([flag, value]) => (value === undefined ? [] : [`--${flag}`, shellWord(value)]),
   );
-  const start = typed.dataFrom === undefined ? [] : ['--data-from'];
-  const hooks = typed.hooks === true ? ['--hooks'] : [];
+  const start = given.dataFrom === undefined ? [] : ['--data-from'];
+  const hooks = given.hooks === true ? ['--hooks'] : [];
   return [...start, ...(environment === null ? [] : [environment]), ...flags, ...hooks].join(' ');
 }
 
-function recordCopy({ folder, typed }: Invoked): string | undefined {
-  return typed.record === undefined ? undefined : resolve(folder, typed.record);
+function recordCopy({ folder, given: flags }: Invoked): string | undefined {
+  return flags.record === undefined ? undefined : resolve(folder, flags.record);
 }
 
 function invalidInput(sentence: string): CommandFailed {

@@ -2,7 +2,7 @@ import {
   compareGuestScripts,
   type DefinedCluster,
   findMixedEdits,
-  noMembersSeen,
+  emptyObservation,
   refusedEdits,
 } from '@moult/operator/internal';
 import { CommandFailed, requireCapability } from '@moult/service';
@@ -30,7 +30,7 @@ export function refuseChange(
   if (refused.length > 0) throw CommandFailed.of('setting-refused', 4, [...refused, remedy]);
   if (from.nodes !== to.nodes) requireCapability(service, 'resize');
   const [before, after] = [from.service.version, to.service.version];
-  const path = service.rules(noMembersSeen, after).versionPath(before, after, []);
+  const path = service.rules(emptyObservation, after).versionPath(before, after, []);
   // Whether the data can be converted depends on the image, which the planner checks.
   if (before === after || path.kind !== 'refused' || path.converts !== undefined) return;
   const next = path.next === undefined ? '' : ` Upgrade to ${path.next} instead.`;

@@ -21,7 +21,7 @@ process.exitCode = await runOnDerived(
     cloud: accessFrom(process.env, config.region),
     folder: join(home, config.environment, order.target.definition.name),
     login: async () => ({ kind: 'key', privateKey: await readFile(identity, 'utf8') }),
-    typed: ownHints('repeat the rehearsal'),
+    hints: ownHints('repeat the rehearsal'),
     interrupts,
     say,
   },

@@ -4,10 +4,10 @@ import {
   type ClusterSource,
   type CopySource,
   type DefinedCluster,
-  definedCluster,
+  resolveDefinedCluster,
   loadClusters,
   readCopySource,
-  runningSource,
+  readRunningSource,
   sources,
 } from '@moult/operator/internal';
 import { processFrontend, withProvisioned } from '@moult/operator/internal/cluster';
@@ -77,7 +77,7 @@ async function loadSourceAt(
   if (written === undefined) return null;
   if (environment !== null && !Object.hasOwn(written.environments, environment)) return null;
   // The revision's own description has the recipe of the old image.
-  return await definedCluster(
+  return await resolveDefinedCluster(
     { ...invocation, folder, services: listServices(folder) },
     written,
     environment,
@@ -85,7 +85,7 @@ async function loadSourceAt(
 }
 
 function readRunningDefinition(cluster: DefinedCluster): Promise<ClusterSource | null> {
-  return readEnvironment(cluster, runningSource);
+  return readEnvironment(cluster, readRunningSource);
 }
 
 /**

@@ -35,12 +35,12 @@ export async function confirmCost(
   variables: Variables,
   say: (line: string) => void,
 ): Promise<void> {
-  await withRehearsalAccount(request, variables, say, async (way, interrupts) => {
-    const { account, stateBucket, stateBucketOwner } = await resolveAccountParts(way);
+  await withRehearsalAccount(request, variables, say, async (route, interrupts) => {
+    const { account, stateBucket, stateBucketOwner } = await resolveAccountParts(route);
     for (const line of estimateLines(request, account)) say(line);
     const refused: Finding[] = [];
     for (const finding of await runPreflight(request, {
-      way,
+      access: route,
       bucket: { stateBucket, stateBucketOwner },
       interrupts,
     })) {
@@ -69,8 +69,8 @@ export async function cleanUp(
   variables: Variables,
   say: (line: string) => void,
 ): Promise<void> {
-  await withRehearsalAccount(request, variables, say, async (way) => {
-    const removed = await removeKilledRuns(await resolveAccountParts(way));
+  await withRehearsalAccount(request, variables, say, async (route) => {
+    const removed = await removeKilledRuns(await resolveAccountParts(route));
     say(
       removed.length === 0
         ? 'no leftover resources of killed rehearsals were found'
@@ -83,7 +83,7 @@ async function withRehearsalAccount(
   { region, own }: RehearsalRequest,
   variables: Variables,
   say: (line: string) => void,
-  work: (way: AccountAccess, interrupts: Interrupts) => Promise<void>,
+  work: (route: AccountAccess, interrupts: Interrupts) => Promise<void>,
 ): Promise<void> {
   const copy = own?.service.copy;
   const access = copy?.cloud ?? accessFrom(variables, region);
@@ -101,11 +101,11 @@ async function withRehearsalAccount(
 async function runPreflight(
   request: RehearsalRequest,
   {
-    way,
+    access: route,
     bucket,
     interrupts,
   }: {
-    way: AccountAccess;
+    access: AccountAccess;
     bucket: Record<'stateBucket' | 'stateBucketOwner', string>;
     interrupts: Interrupts;
   },
@@ -117,11 +117,11 @@ async function runPreflight(
     config: { ...configOf(request, scenario, request.own?.service), ...bucket },
     // A derived starting image has the target's base image, so the first release's own base need not exist.
     release: service.olderImage === undefined ? service.from : service.to,
-    cloud: way.access,
-    environment: way.variables,
+    cloud: route.access,
+    environment: route.variables,
     interrupts,
     say: () => undefined,
-    typed: hintsOf(request, service, 'create'),
+    hints: hintsOf(request, service, 'create'),
   };
   await preflight(parts, (findings) => (found = findings));
   return found;

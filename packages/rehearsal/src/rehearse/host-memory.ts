@@ -12,12 +12,12 @@ export interface HostMemory extends Disposable {
 /** Polls the available memory until disposed. */
 export function watchMemory(): HostMemory {
   let least: number | null = null;
-  const look = (): void => {
+  const observe = (): void => {
     const now = readAvailableMemory();
     if (now !== null) least = Math.min(least ?? now, now);
   };
-  look();
-  const timer = setInterval(look, everyMs).unref();
+  observe();
+  const timer = setInterval(observe, everyMs).unref();
   return { leastBytes: () => least, [Symbol.dispose]: () => clearInterval(timer) };
 }
 

@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { readHostKeys } from '@moult/aws';
-import { clusterInstances } from '@moult/aws/internal';
+import { listClusterInstances } from '@moult/aws/internal';
 import { type KeptEnvironment, shellWord } from '@moult/operator/internal';
 import type { RehearsalCloud } from '../cloud/rehearsal-cloud.js';
 import { failureLines } from './exit-code-and-output.js';
@@ -34,7 +34,7 @@ export async function listNodeAddresses(
   of: { readonly environment: string; readonly cluster: string },
   knownHosts: string,
 ): Promise<readonly NodeAddress[]> {
-  const instances = await clusterInstances(clients.ec2Reads, of).catch(() => []);
+  const instances = await listClusterInstances(clients.ec2Reads, of).catch(() => []);
   const known = instances.map(async ({ id, node = id, privateAddress, publicAddress }) => {
     const address = (local === null ? publicAddress : undefined) ?? privateAddress ?? '';
     const keys = await readHostKeys(clients.ec2Reads, id, { deadlineMs: keysMs }).catch(() => []);

@@ -54,6 +54,6 @@ function buildSessionOptions(
       if (event.kind === 'looked') summarize(summary.observed(event.service));
       if (event.kind === 'recorded') watch.see(event.entry);
     },
-    typed: hintsOf(request, service, 'upgrade'),
+    hints: hintsOf(request, service, 'upgrade'),
   };
 }

@@ -14,13 +14,13 @@ export async function prepareRehearsal(
 ): Promise<number | undefined> {
   // These need only the AWS API.
   if (request.cleanUp || (await namesAdoptedCluster(request, invoked))) return undefined;
-  const { args, typed, variables } = invoked;
+  const { args, given: flags, variables } = invoked;
   const result = await prepareHost({
     purpose: request.cloud === 'aws' ? 'aws' : 'rehearsal',
     command: rehearseAs(variables),
     args,
     program: [nodeArgumentsFor('packages/rehearsal/src/rehearse/main').file],
-    outputs: typed.record === undefined ? [] : [typed.record],
+    outputs: flags.record === undefined ? [] : [flags.record],
     verbose: request.verbose === true && !request.quiet,
   });
   if (result.kind === 'ready') return undefined;

@@ -6,7 +6,7 @@ import { runProgram } from './program.js';
 import type { RehearsalRequest } from '../request/request.js';
 import type { RehearsalResult } from '../report/result.js';
 
-interface Typed {
+interface CommandEnd {
   readonly code: number;
   readonly out: string;
   readonly err: string;
@@ -19,11 +19,11 @@ interface Typed {
 const stopped: RehearsalResult = { kind: 'stopped', left: { kind: 'nothing' } };
 
 /** Runs the command with a fake rehearsal that ends at once. */
-async function typed(
+async function runCommand(
   args: readonly string[],
   end: () => Promise<RehearsalResult> = () => Promise.resolve(stopped),
   inAccount: () => Promise<void> = () => Promise.resolve(),
-): Promise<Typed> {
+): Promise<CommandEnd> {
   const written = { out: '', err: '' };
   const asked: RehearsalRequest[] = [];
   const account: string[] = [];
@@ -46,7 +46,7 @@ async function typed(
 }
 
 test('--help lists every scenario on standard output, and exits with 0', async () => {
-  const { code, out, err, asked } = await typed(['--help']);
+  const { code, out, err, asked } = await runCommand(['--help']);
   expect([code, err, asked]).toEqual([0, '', []]);
   for (const { name, says } of scenarios) expect(out).toMatch(new RegExp(`^  ${name} +${says}$`, 'm'));
   expect(out).toContain('130 interrupted before a verdict');
@@ -85,20 +85,20 @@ test.each([
   [['--sed', '7'], "error: unknown option '--sed' (Did you mean --seed?)"],
   [['prod', 'upgrade'], 'error: too many arguments. Expected 1 argument but got 2.'],
 ])('%j exits with 1 and one sentence, and starts nothing', async (args, sentence) => {
-  expect(await typed(args)).toEqual({
+  expect(await runCommand(args)).toEqual({
     code: 1,
     out: '',
     err: `${sentence}\nreason: invalid-input\n`,
     asked: [],
     account: [],
   });
-  const { code, out, err } = await typed(['--json', ...args]);
+  const { code, out, err } = await runCommand(['--json', ...args]);
   expect([code, err]).toEqual([1, `${sentence}\nreason: invalid-input\n`]);
   expect(outcomeSchema.parse(JSON.parse(out))).toMatchObject({ outcome: 'failed', error: sentence });
 });
 
 test('the flags become the request, and the rehearsal’s result becomes the output', async () => {
-  const { code, out, asked } = await typed(['--json', '--cloud', 'aws', '--nodes', '5']);
+  const { code, out, asked } = await runCommand(['--json', '--cloud', 'aws', '--nodes', '5']);
   expect(asked).toMatchObject([{ nodes: 5, cloud: 'aws', region: 'eu-north-1', seed: 42, json: true }]);
   expect(code).toBe(130);
   expect(outcomeSchema.parse(JSON.parse(out))).toMatchObject({
@@ -109,7 +109,7 @@ test('the flags become the request, and the rehearsal’s result becomes the out
 });
 
 test('an unexpected error exits with 1, and still prints one JSON object', async () => {
-  const { code, out, err } = await typed(['--json'], () => Promise.reject(new Error('no space left')));
+  const { code, out, err } = await runCommand(['--json'], () => Promise.reject(new Error('no space left')));
   expect(code).toBe(1);
   expect(err).toMatch(/^rehearsal: no space left\n/);
   expect(outcomeSchema.parse(JSON.parse(out))).toMatchObject({
@@ -120,19 +120,22 @@ test('an unexpected error exits with 1, and still prints one JSON object', async
 });
 
 test('confirmation is required on AWS, and not on the local cloud', async () => {
-  expect(await typed(['--cloud', 'aws'])).toMatchObject({ account: ['agree'], asked: [{ cloud: 'aws' }] });
-  expect(await typed([])).toMatchObject({ account: [], asked: [{ cloud: 'local' }] });
+  expect(await runCommand(['--cloud', 'aws'])).toMatchObject({
+    account: ['agree'],
+    asked: [{ cloud: 'aws' }],
+  });
+  expect(await runCommand([])).toMatchObject({ account: [], asked: [{ cloud: 'local' }] });
 });
 
 test('a declined prompt or an unprepared account starts no rehearsal, and prints the reason', async () => {
   const no = () => Promise.reject(CommandFailed.of('declined', 1, 'Nothing was made.', 'try again'));
-  expect(await typed(['--cloud', 'aws'], undefined, no)).toMatchObject({
+  expect(await runCommand(['--cloud', 'aws'], undefined, no)).toMatchObject({
     code: 1,
     err: 'Nothing was made.\nreason: declined\nnext: try again\n',
     asked: [],
   });
   const stop = () => Promise.reject(new DOMException('nothing was changed', 'AbortError'));
-  expect(await typed(['--cloud', 'aws'], undefined, stop)).toMatchObject({
+  expect(await runCommand(['--cloud', 'aws'], undefined, stop)).toMatchObject({
     code: 130,
     err: 'nothing was changed\nreason: interrupted\n',
     asked: [],
@@ -140,6 +143,6 @@ test('a declined prompt or an unprepared account starts no rehearsal, and prints
 });
 
 test('--clean-up deletes leftovers and starts no rehearsal', async () => {
-  const { code, account, asked } = await typed(['--cloud', 'aws', '--clean-up']);
+  const { code, account, asked } = await runCommand(['--cloud', 'aws', '--clean-up']);
   expect([code, account, asked]).toEqual([0, ['clean up'], []]);
 });

@@ -6,7 +6,7 @@ import {
   writeOutcomeFile,
 } from '@moult/operator/internal/errors';
 import { Command, CommanderError } from 'commander';
-import type { Invoked, Subject, TypedOptions } from '../own/own-rehearsal.js';
+import type { Invoked, Subject, GivenOptions } from '../own/own-rehearsal.js';
 import { scenarios } from '../scenario/scenarios.js';
 import { rehearsalNames } from '../service/rehearsals.js';
 import { notStartedOutput, type Output, outputOf, refusalOutput } from './exit-code-and-output.js';
@@ -50,13 +50,13 @@ export async function runProgram(args: readonly string[], parts: ProgramParts): 
 }
 
 async function runCommandLine(args: readonly string[], parts: ProgramParts): Promise<Output> {
-  const typed = parseFlags(args);
-  if (typed.kind === 'answered') return typed.output;
-  const read = readRequest(typed.flags, { seed: parts.seed, region: regionOf(parts.environment) });
-  if (read.kind === 'refused') return refusalOutput(read.because, typed.flags['json'] === true);
+  const given = parseFlags(args);
+  if (given.kind === 'answered') return given.output;
+  const read = readRequest(given.flags, { seed: parts.seed, region: regionOf(parts.environment) });
+  if (read.kind === 'refused') return refusalOutput(read.because, given.flags['json'] === true);
   const say = (line: string): void => parts.err(`${line}\n`);
-  const environment = typed.flags.environment ?? typed.flags.dataFrom;
-  const invoked = { args, typed: { ...typed.flags, environment }, variables: parts.environment, say };
+  const environment = given.flags.environment ?? given.flags.dataFrom;
+  const invoked = { args, given: { ...given.flags, environment }, variables: parts.environment, say };
   try {
     const code = await parts.prepare?.(read.request, invoked);
     if (code !== undefined) return { code, out: '', err: [] };
@@ -131,7 +131,7 @@ function regionOf(environment: ProgramParts['environment']): string | null {
 }
 
 type FlagsRead =
-  | { readonly kind: 'flags'; readonly flags: Readonly<Record<string, unknown>> & TypedOptions }
+  | { readonly kind: 'flags'; readonly flags: Readonly<Record<string, unknown>> & GivenOptions }
   /** The command ends without a rehearsal and prints this output, because help was requested or a flag is invalid. */
   | { readonly kind: 'answered'; readonly output: Output };
 

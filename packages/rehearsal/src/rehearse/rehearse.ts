@@ -6,7 +6,7 @@ import { type Interrupts, type OpenThrowaway, openThrowaway } from '@moult/opera
 import type { ReportParts, ReportVerdict } from '@moult/report/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { type EndedCloud, listHostLeftovers } from '../leftovers/host-leftovers.js';
-import { mergeLeftovers, type Leftovers, leftoversOf, lookForLeftovers } from '../leftovers/leftovers.js';
+import { mergeLeftovers, type Leftovers, leftoversOf, searchForLeftovers } from '../leftovers/leftovers.js';
 import { listStateLeftovers } from '../leftovers/state-leftovers.js';
 import { openCloud, type RehearsalCloud } from '../cloud/rehearsal-cloud.js';
 import type { Evidence } from '../checks/evidence.js';
@@ -146,7 +146,7 @@ async function removeLocalData(
   { session }: OpenThrowaway,
 ): Promise<Leftovers> {
   if (service.copy === undefined) return leftoversOf([]);
-  return lookForLeftovers(async () => {
+  return searchForLeftovers(async () => {
     await rm(join(session.folder, 'snapshots'), { recursive: true, force: true });
     show.detail('the snapshots of the data on this machine are deleted');
     return [];
@@ -230,7 +230,7 @@ async function removeEnvironment(
     () => leftoversOf([]),
     (error: unknown) => leftoversOf([errorMessage(error)]),
   );
-  const inState = await lookForLeftovers(() =>
+  const inState = await searchForLeftovers(() =>
     actions.leftInState(place.clients.s3, { bucket, environment: config.environment }),
   );
   return mergeLeftovers([removal, inState]);
@@ -243,12 +243,12 @@ async function closeCloud(
 ): Promise<Leftovers> {
   show.phase('stop the cloud');
   const cloud = place.local === null ? null : readEndedCloud(place.local);
-  const unended = await lookForLeftovers(async () => {
+  const unended = await searchForLeftovers(async () => {
     await place[Symbol.asyncDispose]();
     return [];
   });
   show.phase('search for leftover resources');
-  const here = cloud === null ? leftoversOf([]) : await lookForLeftovers(() => actions.leftOnHost(cloud));
+  const here = cloud === null ? leftoversOf([]) : await searchForLeftovers(() => actions.leftOnHost(cloud));
   return mergeLeftovers([unended, here]);
 }
 

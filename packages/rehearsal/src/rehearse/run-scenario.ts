@@ -5,7 +5,7 @@ import {
   readStackDescription,
   type Throwaway,
 } from '@moult/operator/internal';
-import type { NodeFacts, NodeSeen } from '@moult/report/internal';
+import type { NodeFacts, ObservedNode } from '@moult/report/internal';
 import type { ClientsResult } from '../clients/messages.js';
 import { type ClientsProcess, forkClients, trafficKeyPrefix } from '../clients/start-clients.js';
 import { type NodeQuery, observeNodes } from '../cluster/node-facts.js';
@@ -94,7 +94,7 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
     privateKey: throwaway.login.privateKey,
     say: (line) => show.say(line),
   };
-  const { played, watched } = await runUnderTraffic(parts, stage, cluster.way, clients);
+  const { played, watched } = await runUnderTraffic(parts, stage, cluster.route, clients);
   const run = played.run ?? noRun(created, to.name);
   show.phase('read the data back');
   const { replicas } = service;
@@ -104,7 +104,7 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
   const held = await readData(
     last,
     { ...watched.record, loaded: values },
-    { prefix, way: cluster.way, signal: session.interrupts.first },
+    { prefix, route: cluster.route, signal: session.interrupts.first },
   );
   const query = wrapOptionalQueries(session, stage.say);
   const after = await query('the nodes', () => observeNodes(last));
@@ -190,7 +190,7 @@ function noRun({ plan }: RunRead, release: string): RunRead {
 async function runUnderTraffic(
   { request, service, scenario, watch, show, place }: ScenarioParts,
   stage: Omit<ScenarioContext, 'voters'>,
-  { description, ...route }: WatchedCluster['way'],
+  { description, ...route }: WatchedCluster['route'],
   clients: ClientsProcess,
 ): Promise<{ readonly played: ScenarioResult; readonly watched: ClientsResult }> {
   const { first: signal } = stage.session.interrupts;
@@ -240,8 +240,8 @@ function readSessionStack(
 
 function factsOf(
   nodes: readonly { readonly name: string }[],
-  before: ReadonlyMap<string, NodeSeen>,
-  after: ReadonlyMap<string, NodeSeen>,
+  before: ReadonlyMap<string, ObservedNode>,
+  after: ReadonlyMap<string, ObservedNode>,
 ): readonly NodeFacts[] {
   return nodes.map(({ name: node }) => ({
     node,

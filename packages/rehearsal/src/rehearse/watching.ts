@@ -36,15 +36,15 @@ export interface WatchingParts {
 
 /** Starts the clients, tells them which nodes are being replaced, and starts sampling the members and the host. */
 export async function startWatching(
-  way: ClusterRoute,
+  route: ClusterRoute,
   { watch, traffic, clients, local, everyMs, signal }: WatchingParts,
 ): Promise<Watching> {
-  const nodes = way.description.nodes.map(({ name }) => name);
+  const nodes = route.description.nodes.map(({ name }) => name);
   const interrupt = addAbortListener(signal, () => clients[Symbol.dispose]());
-  const sent = await startClients({ way, ...traffic, host: hostOrder(way, local) }, clients).finally(() =>
+  const sent = await startClients({ route, ...traffic, host: hostOrder(route, local) }, clients).finally(() =>
     interrupt[Symbol.dispose](),
   );
-  const machines = local === null ? null : followMachines(local, way.description, sent.machines);
+  const machines = local === null ? null : followMachines(local, route.description, sent.machines);
   watch.onReplaced = (replaced) => sent.inPlace(nodes.filter((node) => !replaced.has(node)));
   return {
     voters: votersBy(sent.live, () => processClock.now(), everyMs),

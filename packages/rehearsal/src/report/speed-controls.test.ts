@@ -2,7 +2,7 @@ import type { Operation } from '@moult/history-checker/internal';
 import { replacementsOf } from '@moult/report/internal';
 import { beforeAll, expect, test } from 'vitest';
 import { downTimes } from '../checks/speed.js';
-import { type HostSeen, parties } from '../host/waits.js';
+import { type HostLoad, parties } from '../host/waits.js';
 import { busyHost, verdictOf } from '../test-support/controls.js';
 import { simulateEvidence } from '../test-support/material.js';
 import type { Evidence } from '../checks/evidence.js';
@@ -99,7 +99,7 @@ test('on an idle host, a handover as slow as a PostgreSQL switchover is checked 
 });
 
 /** The verdict on a simulated rehearsal with a write pause of 6.5 s in the middle, given these CPU and disk waits. */
-function outage(waits: HostSeen['waits'], asked = seen.asked): ReturnType<typeof verdictOn> {
+function outage(waits: HostLoad['waits'], asked = seen.asked): ReturnType<typeof verdictOn> {
   const unanswered = silentFrom([middle(), 6_500]).watched;
   const host = { ...busyHost, waits };
   // `leadership: 'disturbed'` turns off the check that counts elections, which is not under test here.

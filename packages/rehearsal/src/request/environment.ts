@@ -1,4 +1,4 @@
-import { type ClusterSession, machineDescription, toolVersions } from '@moult/operator/internal';
+import { type ClusterSession, machineDescription, readToolVersions } from '@moult/operator/internal';
 import { defaultSettings, settingsSchema } from '@moult/rolling-upgrade/internal';
 import type { Environment } from '@moult/report/internal';
 import type { Bakes } from '@moult/service';
@@ -26,7 +26,7 @@ export async function describeEnvironment(
     profile: `${cloud === 'local' ? `${latency}; ` : ''}${describeBakeTimes(session.config.settings)}`,
     command: formatCommand(request),
     machine: machineDescription(),
-    tools: [...(await toolVersions(session)), ...(local?.software ?? [])],
+    tools: [...(await readToolVersions(session)), ...(local?.software ?? [])],
     ...(request.own === undefined ? {} : { substitutions: request.own.substitutions }),
     // The phase durations start empty, and are filled in when the rehearsal has ended.
     ...(copy === undefined

@@ -47,9 +47,12 @@ test.each([
 ])('the repeat command for %j with AWS_REGION %j gives the same request', (flags, region) => {
   const request = requested(flags, region);
   const words = formatCommand(request).split(' -- ')[1]?.split(' --') ?? [];
-  const typed = words.map((word) => word.replace(/^--/, '').split(' '));
+  const commandLine = words.map((word) => word.replace(/^--/, '').split(' '));
   const again = Object.fromEntries(
-    typed.map(([name = '', value]) => [name.replace(/-(.)/g, (_, one: string) => one.toUpperCase()), value]),
+    commandLine.map(([name = '', value]) => [
+      name.replace(/-(.)/g, (_, one: string) => one.toUpperCase()),
+      value,
+    ]),
   );
   // The repeat command must give the same request in a shell with another AWS_REGION.
   expect(requested(again, 'ap-south-1')).toEqual(request);

@@ -1,7 +1,7 @@
 import { tmpdir } from 'node:os';
 import { poll } from '@moult/aws/internal';
-import { noMembersSeen } from '@moult/operator/internal';
-import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
+import { emptyObservation } from '@moult/operator/internal';
+import type { ObservedService } from '@moult/rolling-upgrade/internal';
 import { watchCluster } from '../cluster/watched-cluster.js';
 import type { ScenarioContext } from './scenario.js';
 
@@ -9,7 +9,10 @@ import type { ScenarioContext } from './scenario.js';
 const everyMs = 250;
 
 /** Lists the reasons why a member has not caught up. Empty once its data is current. Pure. */
-export function listPendingWork({ members }: Pick<ServiceSeen, 'members'>, node: string): readonly string[] {
+export function listPendingWork(
+  { members }: Pick<ObservedService, 'members'>,
+  node: string,
+): readonly string[] {
   const answer = members.find((member) => member.node === node)?.answer;
   return answer?.kind === 'answered' ? (answer.waitsFor ?? []) : [`${node} does not answer`];
 }
@@ -22,7 +25,7 @@ export async function waitForCatchUp(
 ): Promise<void> {
   await using cluster = await watchCluster(session, description);
   const { service } = session.release;
-  const rules = service.rules(noMembersSeen, '');
+  const rules = service.rules(emptyObservation, '');
   const driver = service.driver({ rules, connection: cluster.reach, snapshots: tmpdir() });
   await poll(
     async () => {

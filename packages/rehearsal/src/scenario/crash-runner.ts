@@ -49,14 +49,14 @@ async function play(stage: ScenarioContext): Promise<ScenarioResult> {
     const identity = join(folder, 'key');
     await writeFile(identity, stage.privateKey, { mode: 0o600 });
     const step = killSteps[Math.floor(prng(stage.seed)() * killSteps.length)] ?? 'take-down';
-    const typed = (): Runner => startRunner(stage, { identity, home: folder });
+    const start = (): Runner => startRunner(stage, { identity, home: folder });
     const follower = new RunFollower(stage.session, 'upgrade');
-    const killed = await killAt(step, typed(), async () => {
+    const killed = await killAt(step, start(), async () => {
       await follow(stage, follower);
       return stage.watch.has((fact) => fact.kind === 'step-started' && fact.step === step);
     });
     stage.say(`killed the runner during ${step}; running the same command again`);
-    const second = typed();
+    const second = start();
     await followUntilExit(second, () => follow(stage, follower));
     const end = await readEnd(second);
     stage.session.interrupts.first.throwIfAborted();

@@ -16,7 +16,7 @@ test("a derived cluster has its own image and place, whatever the user's definit
     config,
     stateBucket: 'throwaway',
     folder: '/rehearsal/test-1/orders',
-    typed: commandHints('a', 'b', 'bin'),
+    hints: commandHints('a', 'b', 'bin'),
   };
   const isolation = { endpoints: ['ssm'] } as const;
   const source = { ...(await project.cluster('prod')), imageId: 'ami-0123456789abcdef0', isolation };

@@ -36,7 +36,7 @@ export type ThrowawayAccess = Pick<
   | 'onTerraformCall'
   | 'say'
   | 'stateBucket'
-  | 'typed'
+  | 'hints'
 > & {
   readonly config: Pick<
     Config,
@@ -50,7 +50,7 @@ export type ThrowawayAccess = Pick<
  */
 export async function deriveCluster(
   { definition, contents, imageId, variant, isolation, described }: DerivedDefinition,
-  { config, account = '', stateBucket, checks, typed, folder }: ThrowawayAccess,
+  { config, account = '', stateBucket, checks, hints, folder }: ThrowawayAccess,
 ): Promise<DefinedCluster> {
   const { cloud, environment, region, keyPair, stateBucketOwner, settings: rollout = {} } = config;
   const home = dirname(dirname(folder));
@@ -74,7 +74,7 @@ export async function deriveCluster(
     invocation: { args: [], options: { cloud }, environment: {}, services: builtInServices, folder: home },
     service: await loadService(definition.service.name, described),
     images: null,
-    hints: typed,
+    hints,
     home,
     rehearsed: { ...(variant === undefined ? {} : { variant }), isolation },
   };

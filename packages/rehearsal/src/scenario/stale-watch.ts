@@ -7,8 +7,8 @@ import type { Check } from '@moult/report/internal';
 const everyMs = 200;
 
 /** How many Describe calls were made, and how many were stale. */
-export interface StaleSeen {
-  readonly looks: number;
+export interface StaleReads {
+  readonly reads: number;
   readonly stale: number;
 }
 
@@ -17,19 +17,19 @@ export async function watchStale(
   cloud: Pick<LocalCloud, 'machines'>,
   ec2: EC2Client,
   over: AbortSignal,
-): Promise<StaleSeen> {
-  let [looks, stale] = [0, 0];
+): Promise<StaleReads> {
+  let [observationCount, stale] = [0, 0];
   while (!over.aborted) {
     const before = readActualState(cloud);
     const shown = await readReportedState(ec2).catch(() => null);
     // Skip the comparison if the state changed during the call.
     if (shown !== null && before === readActualState(cloud)) {
-      looks += 1;
+      observationCount += 1;
       if (shown !== before) stale += 1;
     }
     await sleep(everyMs);
   }
-  return { looks, stale };
+  return { reads: observationCount, stale };
 }
 
 function readActualState(cloud: Pick<LocalCloud, 'machines'>): string {
@@ -54,10 +54,10 @@ function linesOf(machines: readonly (readonly [id: string, state: string])[]): s
 }
 
 /** Checks that stale reads occurred. Otherwise the scenario proves nothing. Pure. */
-export function staleCheck({ looks, stale }: StaleSeen): Check {
+export function staleCheck({ reads: observationCount, stale }: StaleReads): Check {
   return {
     name: 'stale reads occurred',
     held: stale > 0 ? 'yes' : 'undecided',
-    evidence: `${String(stale)} of ${String(looks)} DescribeInstances responses were stale`,
+    evidence: `${String(stale)} of ${String(observationCount)} DescribeInstances responses were stale`,
   };
 }

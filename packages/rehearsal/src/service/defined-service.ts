@@ -4,11 +4,11 @@ import type { LoadedDefinition } from '@moult/image-builder/internal';
 import {
   type ClusterSource,
   type DefinedCluster,
-  definedCluster,
+  resolveDefinedCluster,
   definedRelease,
   findDescriptionDigest,
-  imageDefinition,
-  noMembersSeen,
+  buildImageDefinition,
+  emptyObservation,
   type ResolvedCluster,
 } from '@moult/operator/internal';
 import { requireCapability, type ServiceDefinition } from '@moult/service';
@@ -36,7 +36,11 @@ export async function loadServiceBetween(
 ): Promise<RehearsedService> {
   const invocation = { args: [], options: {}, environment: {}, services: builtInServices, folder: home };
   const define = (version: string): Promise<DefinedCluster> =>
-    definedCluster(invocation, { name, service: { name, version }, nodes, strategy, environments: {} }, null);
+    resolveDefinedCluster(
+      invocation,
+      { name, service: { name, version }, nodes, strategy, environments: {} },
+      null,
+    );
   const target = await define(to);
   return loadDefinedService(target, { from: await define(from), to: target, settings: {} });
 }
@@ -54,10 +58,10 @@ export async function loadDefinedService(
   const [before, after] = [change.from.definition, change.to.definition];
   const workload = await loadClients(service, before);
   const digest = findDescriptionDigest(service);
-  const first = await imageDefinition(change.from, images, { folder, substitute: true });
-  const second = await imageDefinition(change.to, images, { folder, substitute: true });
+  const first = await buildImageDefinition(change.from, images, { folder, substitute: true });
+  const second = await buildImageDefinition(change.to, images, { folder, substitute: true });
   const broken = breakService(change.to);
-  const unhealthy = await imageDefinition(broken, images, { folder, substitute: true });
+  const unhealthy = await buildImageDefinition(broken, images, { folder, substitute: true });
   const release = ({ definition }: ClusterSource, image: LoadedDefinition, name: string): ClusterRelease => {
     const { previous: _, ...defined } = definedRelease(definition, service, name);
     return {
@@ -112,7 +116,7 @@ async function loadClients(
  */
 function conversionLimits({ service }: DefinedCluster, { from, to }: DefinedChange): readonly number[] {
   const [before, after] = [from.definition.service.version, to.definition.service.version];
-  const path = service.rules(noMembersSeen, after).versionPath(before, after, []);
+  const path = service.rules(emptyObservation, after).versionPath(before, after, []);
   if (path.kind !== 'refused' || path.converts === undefined) return [];
   // Select the service's built-in rehearsals by name, which always begins with the service's name.
   return rehearsals

@@ -1,4 +1,4 @@
-import { access, type ClusterSession } from '@moult/operator/internal';
+import { manageAccess, type ClusterSession } from '@moult/operator/internal';
 import type { ClientCredentials } from '@moult/service';
 
 /** Runs `access issue` for the keys of the rehearsal, and returns the issued files by name. */
@@ -15,7 +15,7 @@ async function issueFiles(session: ClusterSession, prefix: string | null): Promi
   // The application's name includes the random environment name, because a restored backup may already contain any fixed name.
   const wanted = { name: `rehearsal-${session.config.environment}`, prefix, days: 1 };
   let issued: unknown;
-  await access(
+  await manageAccess(
     session,
     { does: 'issue', wanted, folder: undefined },
     { confirm: () => Promise.resolve(true), answer: (data) => (issued = data) },

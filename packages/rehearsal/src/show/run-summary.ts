@@ -1,5 +1,10 @@
 import { leadershipOf, printedPlan } from '@moult/operator/internal';
-import { type Fact, nodeOfSubject, type ServiceSeen, type StepName } from '@moult/rolling-upgrade/internal';
+import {
+  type Fact,
+  nodeOfSubject,
+  type ObservedService,
+  type StepName,
+} from '@moult/rolling-upgrade/internal';
 
 /** The steps that appear in the short output, each with a function that formats its line from the step's result text. */
 const milestones: Partial<Record<StepName, (says: string) => string>> = {
@@ -47,7 +52,7 @@ export class RunSummary {
   }
 
   /** The lines for an observation of the members. */
-  observed(service: ServiceSeen): readonly string[] {
+  observed(service: ObservedService): readonly string[] {
     if (this.#isConverting) return [];
     const { leader, term, isElecting = false } = leadershipOf(service);
     const wasElecting = this.#isElecting;

@@ -74,7 +74,7 @@ export class Screen implements Show {
     this.#stops = [
       every(tellMs, () => this.#reportStatus()),
       every(dueMs, () => this.#reportWaits()),
-      this.#live ? every(drawMs, () => this.#draw()) : every(dueMs, () => this.#heartbeat()),
+      this.#live ? every(drawMs, () => this.#draw()) : every(dueMs, () => this.#printHeartbeat()),
     ];
   }
 
@@ -195,7 +195,7 @@ export class Screen implements Show {
       this.#record(`... ${line}`, this.#verbose && !this.#live);
   }
 
-  #heartbeat(): void {
+  #printHeartbeat(): void {
     if (this.#now() - this.#printedAt < heartbeatMs) return;
     const phase = this.#phases.at(-1);
     if (phase === undefined) return;

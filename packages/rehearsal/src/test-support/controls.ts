@@ -1,4 +1,4 @@
-import { type HostSeen, parties } from '../host/waits.js';
+import { type HostLoad, parties } from '../host/waits.js';
 import type { Leftovers } from '../leftovers/leftovers.js';
 import type { Evidence } from '../checks/evidence.js';
 import { judgeEvidence, buildRehearsalReport } from '../report/rehearsal-report.js';
@@ -15,7 +15,7 @@ export function verdictOf(
 const everybody = ['kv-1', 'kv-2', 'kv-3', ...Object.values(parties)];
 
 /** A host load in which every process waited all the time. It may excuse a slow upgrade, but never an unsafe one. */
-export const busyHost: HostSeen = {
+export const busyHost: HostLoad = {
   measured: everybody,
   waits: everybody.map((who) => ({
     who,

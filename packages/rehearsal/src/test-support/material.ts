@@ -1,6 +1,6 @@
 import type { Operation } from '@moult/history-checker/internal';
 import { type Faults, prng, Scenario, simRules } from '@moult/rolling-upgrade/simulator';
-import type { NodeSeen } from '@moult/report/internal';
+import type { ObservedNode } from '@moult/report/internal';
 import { nothingMeasured } from '../host/waits.js';
 import type { Evidence } from '../checks/evidence.js';
 import { defaultSampling, type QuorumSample } from '../traffic/sampler.js';
@@ -21,7 +21,7 @@ export interface Disturbed {
 /** Evidence from an upgrade in the engine's simulator: samples of its members, and a steady, linearizable history of reads and writes. */
 export async function simulateEvidence({ faults }: Disturbed = {}): Promise<Evidence> {
   const scenario = new Scenario({ seed: 11, nodes: 3, rules: simRules({ leadership: 'transfer' }) });
-  const before = nodes.map((node) => seenOf(scenario, node));
+  const before = nodes.map((node) => observeNode(scenario, node));
   const plan = await scenario.mustPlan('upgrade', '2');
   const { world } = scenario;
   const samples: QuorumSample[] = [];
@@ -49,7 +49,7 @@ export async function simulateEvidence({ faults }: Disturbed = {}): Promise<Evid
     nodes: nodes.map((node, index) => ({
       node,
       before: before[index] ?? null,
-      after: seenOf(scenario, node),
+      after: observeNode(scenario, node),
     })),
     faults: [],
     watched: {
@@ -97,7 +97,7 @@ export function onEveryMember(
   return new Map(nodes.map((node) => [node, held]));
 }
 
-function seenOf({ world }: Scenario, name: string): NodeSeen {
+function observeNode({ world }: Scenario, name: string): ObservedNode {
   const machine = [...world.cloud.machines.values()].find(
     (one) => one.node === name && one.mounted !== null && one.state === 'running',
   );
@@ -160,10 +160,10 @@ function steadyClients(from: number, to: number): readonly Operation[] {
       outcome: 'ok',
     });
     held.set(key, value);
-    const looked = `k${String(Math.floor(random() * keys))}`;
-    const returned = held.get(looked) ?? null;
+    const observed = `k${String(Math.floor(random() * keys))}`;
+    const returned = held.get(observed) ?? null;
     const [start, end] = [due + 5, due + 8];
-    operations.push({ client, kind: 'read', key: looked, due: start, start, end, outcome: 'ok', returned });
+    operations.push({ client, kind: 'read', key: observed, due: start, start, end, outcome: 'ok', returned });
   }
   return operations;
 }

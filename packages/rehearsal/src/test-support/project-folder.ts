@@ -2,7 +2,12 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { listServices } from '@moult/cli/internal';
-import { type DefinedCluster, definedCluster, loadClusters, selectCluster } from '@moult/operator/internal';
+import {
+  type DefinedCluster,
+  resolveDefinedCluster,
+  loadClusters,
+  selectCluster,
+} from '@moult/operator/internal';
 import { execa } from 'execa';
 import { onTestFinished } from 'vitest';
 import { toolEnvironment } from '../cloud/started-with.js';
@@ -56,6 +61,6 @@ export class ProjectFolder {
   async cluster(environment: string | null = null): Promise<DefinedCluster> {
     const { folder } = this;
     const invocation = { args: [], options: {}, environment: {}, services: listServices(folder), folder };
-    return definedCluster(invocation, selectCluster(await loadClusters(folder), {}), environment);
+    return resolveDefinedCluster(invocation, selectCluster(await loadClusters(folder), {}), environment);
   }
 }

@@ -18,7 +18,7 @@ export interface OperationContext {
   readonly found: Map<string, LastRead>;
 }
 
-interface Asked {
+interface OperationRequest {
   readonly client: string;
   readonly due: number;
   readonly start: number;
@@ -57,7 +57,7 @@ export async function performOperation(
 async function read(
   { client, key }: Slot,
   target: KvTarget,
-  asked: Asked,
+  asked: OperationRequest,
   context: OperationContext,
 ): Promise<Operation> {
   const answer = await ask(context, (signal) => target.get(key, 'consistent', signal));
@@ -70,7 +70,7 @@ async function read(
 async function write(
   { key, value }: Slot,
   target: KvTarget,
-  asked: Asked,
+  asked: OperationRequest,
   context: OperationContext,
 ): Promise<Operation> {
   const answer = await ask(context, (signal) => target.put(key, value, signal));
@@ -85,6 +85,6 @@ function ask<Result>(
   return runWithDeadline(clock, deadlineMs, what);
 }
 
-function endOf({ start }: Asked, { clock }: OperationContext): number {
+function endOf({ start }: OperationRequest, { clock }: OperationContext): number {
   return Math.max(start, clock.now());
 }

@@ -1,7 +1,7 @@
 import {
   hasTerms,
   leaderChanges,
-  type QuorumSeen,
+  type ObservedQuorum,
   type LeaderTerm,
   type Stretch,
   type VoterCount,
@@ -18,15 +18,15 @@ export interface SampledRun {
 }
 
 /** Summarizes the samples; null if there are none. Pure. */
-export function summariseQuorum(samples: readonly QuorumSample[], run: SampledRun): QuorumSeen | null {
+export function summariseQuorum(samples: readonly QuorumSample[], run: SampledRun): ObservedQuorum | null {
   const [first] = samples;
   if (first === undefined) return null;
   const window = {
     from: samples.reduce((least, { asked }) => Math.min(least, asked), first.asked),
     to: samples.reduce((most, { answered }) => Math.max(most, answered), first.answered),
   };
-  const terms = leaderTerms(samples, window);
-  const reigns = terms.length > 0 ? terms : listLeaders(samples, window);
+  const terms = listLeaderTerms(samples, window);
+  const leaderTerms = terms.length > 0 ? terms : listLeaders(samples, window);
   const absences = run.nodes.map((node) => ({ node, out: absencesOf(samples, node, window) }));
   const voters = voterCounts(
     run.nodes.flatMap((node) => absencesOf(samples, node, window, 'vote')),
@@ -42,28 +42,28 @@ export function summariseQuorum(samples: readonly QuorumSample[], run: SampledRu
     members: run.nodes.length,
     samples: samples.filter(({ answer }) => answer.kind !== 'not-sampled').length,
     fewestVoters: voters.reduce((least, one) => (one.voters < least.voters ? one : least)),
-    leaderChanges: leaderChanges(reigns, window),
-    reigns,
+    leaderChanges: leaderChanges(leaderTerms, window),
+    reigns: leaderTerms,
     voters,
-    termIncrements: countNewTerms(reigns, window) ?? 0,
+    termIncrements: countNewTerms(leaderTerms, window) ?? 0,
     nodes: absences.map(({ node, out }) => {
       const during = run.replacements.find((one) => one.node === node);
-      const begun = during === undefined ? null : countNewTerms(reigns, during);
+      const begun = during === undefined ? null : countNewTerms(leaderTerms, during);
       return {
         node,
         out,
         outMs: out.reduce((sum, { from, to }) => sum + to - from, 0),
-        termIncrements: hasTerms({ reigns }) ? begun : null,
-        leaderChanges: during === undefined || begun === null ? null : leaderChanges(reigns, during),
+        termIncrements: hasTerms({ reigns: leaderTerms }) ? begun : null,
+        leaderChanges: during === undefined || begun === null ? null : leaderChanges(leaderTerms, during),
       };
     }),
   };
 }
 
 /** The number of terms started within a time span; null if no term was known by then. */
-function countNewTerms(reigns: readonly LeaderTerm[], { from, to }: Stretch): number | null {
-  const before = termAt(reigns, from);
-  const after = termAt(reigns, to);
+function countNewTerms(leaderTerms: readonly LeaderTerm[], { from, to }: Stretch): number | null {
+  const before = termAt(leaderTerms, from);
+  const after = termAt(leaderTerms, to);
   return before === null || after === null ? null : after - before;
 }
 
@@ -96,23 +96,23 @@ export function voterCounts(
  * The leader of each term, as the members reported it. A higher term ends the previous one. A term has at most one leader, whose name may
  * become known later; failed queries do not end it.
  */
-function leaderTerms(samples: readonly QuorumSample[], window: Stretch): readonly LeaderTerm[] {
-  const reigns: { from: number; to: number; leader: string | null; term: number }[] = [];
+function listLeaderTerms(samples: readonly QuorumSample[], window: Stretch): readonly LeaderTerm[] {
+  const leaderTerms: { from: number; to: number; leader: string | null; term: number }[] = [];
   const answers = samples
     .flatMap(({ answered, answer }) => (answer.kind === 'answered' ? [{ ...answer, at: answered }] : []))
     .sort((a, b) => a.at - b.at);
   for (const { at, term, leader = null } of answers) {
     if (term === undefined) continue;
-    const last = reigns.at(-1);
+    const last = leaderTerms.at(-1);
     if (last === undefined || term > last.term) {
       if (last !== undefined) last.to = at;
-      reigns.push({ from: last === undefined ? window.from : at, to: window.to, leader, term });
+      leaderTerms.push({ from: last === undefined ? window.from : at, to: window.to, leader, term });
     } else if (term === last.term && last.leader === null && leader !== null) {
       last.to = at;
-      reigns.push({ from: at, to: window.to, leader, term });
+      leaderTerms.push({ from: at, to: window.to, leader, term });
     }
   }
-  return reigns.filter(({ from, to }) => to > from);
+  return leaderTerms.filter(({ from, to }) => to > from);
 }
 
 /** The leaders of a service that reports no terms. Only a member's claim for itself counts, because followers keep naming a dead leader. */
@@ -128,6 +128,6 @@ function listLeaders(samples: readonly QuorumSample[], window: Stretch): readonl
 }
 
 /** The highest term known at an instant; null before the first answer. */
-function termAt(reigns: readonly LeaderTerm[], at: number): number | null {
-  return reigns.findLast(({ from }) => from <= at)?.term ?? null;
+function termAt(leaderTerms: readonly LeaderTerm[], at: number): number | null {
+  return leaderTerms.findLast(({ from }) => from <= at)?.term ?? null;
 }

@@ -4,18 +4,18 @@ import { readBack } from './read-back.js';
 import { FakeClock } from './test-support/fake-clock.js';
 import { FakeStore } from './test-support/fake-store.js';
 
-interface Told {
+interface Script {
   readonly store: FakeStore;
   readonly clock: FakeClock;
 }
 
-async function read(prepare: (told: Told) => void): ReturnType<typeof readBack> {
+async function read(prepare: (told: Script) => void): ReturnType<typeof readBack> {
   const clock = new FakeClock();
   const store = new FakeStore(clock);
   store.values.set('a', { value: 'one', version: 3 });
   prepare({ store, clock });
   const targets = ['kv-1', 'kv-2'].map((name): KvTarget => store.member(name));
-  const reading = readBack(targets, ['a', 'b'], { clock, deadlineMs: 500, patienceMs: 5_000 });
+  const reading = readBack(targets, ['a', 'b'], { clock, deadlineMs: 500, catchUpMs: 5_000 });
   await clock.pass(20_000);
   return reading;
 }

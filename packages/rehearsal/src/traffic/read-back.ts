@@ -18,7 +18,7 @@ export interface ReadBackLimits {
   readonly clock: TrafficClock;
   readonly deadlineMs: number;
   /** The total time that members may take to catch up with the cluster. */
-  readonly patienceMs: number;
+  readonly catchUpMs: number;
 }
 
 /** Retry interval for a lagging member (ms). A follower learns of a commit within 100 ms. */
@@ -37,7 +37,7 @@ export async function readBack(
   keys: readonly string[],
   limits: ReadBackLimits,
 ): Promise<ReadBack> {
-  const end = limits.clock.now() + limits.patienceMs;
+  const end = limits.clock.now() + limits.catchUpMs;
   const members = new Map(targets.map(({ member }) => [member, new Map<string, Held>()]));
   for (const [index, key] of keys.entries()) {
     // Rotate the consistent reads, so that they do not depend on a single member.

@@ -59,7 +59,7 @@ export class Sampler {
 
   #tick(): void {
     if (this.#asked + this.#probes.length > this.#settings.mostSamples) return;
-    for (const quorumProbe of this.#probes) this.#look(quorumProbe);
+    for (const quorumProbe of this.#probes) this.#takeSample(quorumProbe);
     const { everyMs } = this.#settings;
     const now = this.#clock.now();
     // Rounds missed while this process was stalled are skipped: the past cannot be sampled.
@@ -70,7 +70,7 @@ export class Sampler {
     });
   }
 
-  #look(quorumProbe: QuorumProbe): void {
+  #takeSample(quorumProbe: QuorumProbe): void {
     this.#asked += 1;
     const under = this.#sample(quorumProbe).finally(() => this.#inFlight.delete(under));
     this.#inFlight.add(under);

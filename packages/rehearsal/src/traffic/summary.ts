@@ -7,7 +7,7 @@ import {
   type Operation,
   silences,
 } from '@moult/history-checker/internal';
-import type { TrafficCounts, TrafficGroup, TrafficSeen, TrafficVerdict } from '@moult/report/internal';
+import type { TrafficCounts, TrafficGroup, ObservedTraffic, TrafficVerdict } from '@moult/report/internal';
 import { latenciesOf } from './percentiles.js';
 import { seriesOf } from './series.js';
 import type { GroupName } from './slots.js';
@@ -25,7 +25,7 @@ export interface JudgedBy {
 }
 
 /** Summarizes the clients' operations for the report. Availability is evaluated by `measureAvailability`. Pure. */
-export function summariseTraffic(record: TrafficRecord, by: JudgedBy): TrafficSeen {
+export function summariseTraffic(record: TrafficRecord, by: JudgedBy): ObservedTraffic {
   const { schedule, operations } = record;
   const measured = measureAvailability(operations, { schedule, ...by });
   const inWindow = operations.filter(({ start }) => start >= schedule.from && start < schedule.to);

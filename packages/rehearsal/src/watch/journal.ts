@@ -1,6 +1,6 @@
 import { S3Journal } from '@moult/aws';
 import { type RunRecord, S3CurrentRun } from '@moult/aws/internal';
-import { type ClusterSession, currentRun } from '@moult/operator/internal';
+import { type ClusterSession, observeCurrentRun } from '@moult/operator/internal';
 import type { Entry, Plan } from '@moult/rolling-upgrade/internal';
 
 /** A run of a cluster with its whole journal. */
@@ -17,7 +17,11 @@ type Where = Pick<ClusterSession, 'clients' | 'stateBucket' | 'config' | 'releas
 /** Reads a cluster's current or last run from the state bucket; null if there is none with a plan. */
 export async function readRun(where: Where): Promise<RunRead | null> {
   const place = { bucket: where.stateBucket, prefix: prefixOf(where) };
-  const { pointer, entries } = await currentRun({ s3: where.clients.s3, place, entries: where.entries });
+  const { pointer, entries } = await observeCurrentRun({
+    s3: where.clients.s3,
+    place,
+    entries: where.entries,
+  });
   const { record } = pointer;
   if (record === null) return null;
   const [plan] = entries.flatMap(({ fact }) => (fact.kind === 'plan-accepted' ? [fact.plan] : []));

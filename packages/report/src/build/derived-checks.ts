@@ -1,13 +1,13 @@
 import { type Plan, quorumOf, secondsText } from '@moult/rolling-upgrade/internal';
 import type { BeforeAfter, NodeRow } from '../model/node-row.js';
-import type { QuorumSeen } from '../model/quorum.js';
+import type { ObservedQuorum } from '../model/quorum.js';
 import type { Check } from '../model/verdict.js';
 
 /** The inputs of the checks that the report computes itself, such as whether every node kept its volume. */
 export interface DerivedFrom {
   readonly plan: Plan;
   readonly rows: readonly NodeRow[];
-  readonly quorum: QuorumSeen | null;
+  readonly quorum: ObservedQuorum | null;
   /** Whether the run finished. Only a finished run is checked for having replaced every node, because a halted one fails anyway. */
   readonly run: 'done' | 'not-done';
 }
@@ -42,9 +42,9 @@ function keptCheck(
   rows: readonly NodeRow[],
   fact: (row: NodeRow) => BeforeAfter,
 ): readonly Check[] {
-  const looked = rows.filter((row) => fact(row).before !== null || fact(row).after !== null);
-  if (looked.length === 0) return [];
-  const differs = looked.filter((row) => both(fact(row)) && fact(row).before !== fact(row).after);
+  const observed = rows.filter((row) => fact(row).before !== null || fact(row).after !== null);
+  if (observed.length === 0) return [];
+  const differs = observed.filter((row) => both(fact(row)) && fact(row).before !== fact(row).after);
   const missing = rows.filter((row) => !both(fact(row)));
   const say = (row: NodeRow): string => {
     const { before, after } = fact(row);
@@ -63,16 +63,16 @@ function instances(plan: Plan, rows: readonly NodeRow[]): readonly Check[] {
   if (plan.strategy === 'replace-root-volume' || plan.resize !== undefined)
     return keptCheck('every node kept its instance', rows, ({ instance }) => instance);
   const moved = new Set(plan.moves.map(({ node }) => node));
-  const looked = rows.filter(({ node, instance }) => moved.has(node) && both(instance));
-  if (looked.length === 0) return [];
+  const observed = rows.filter(({ node, instance }) => moved.has(node) && both(instance));
+  if (observed.length === 0) return [];
   const name = 'every planned node has a new instance';
-  const same = looked.filter(({ instance }) => instance.before === instance.after);
+  const same = observed.filter(({ instance }) => instance.before === instance.after);
   if (same.length > 0) {
     const say = ({ node, instance }: NodeRow): string => `${node} still runs on ${instance.after ?? '?'}`;
     return [{ name, held: 'no', evidence: same.map(say).join('; ') }];
   }
   const unseen = rows.filter(({ node, instance }) => moved.has(node) && !both(instance));
-  const evidence = `${looked.length} of ${looked.length + unseen.length}`;
+  const evidence = `${observed.length} of ${observed.length + unseen.length}`;
   return [{ name, held: unseen.length === 0 ? 'yes' : 'undecided', evidence }];
 }
 
@@ -91,7 +91,7 @@ function versions({ serviceVersion, service }: Plan, rows: readonly NodeRow[]): 
     : [{ name, held: 'yes', evidence: `${told.length} of ${rows.length}` }];
 }
 
-function quorumHeld(quorum: QuorumSeen | null): readonly Check[] {
+function quorumHeld(quorum: ObservedQuorum | null): readonly Check[] {
   if (quorum === null || quorum.leaderless === true) return [];
   const { fewestVoters, members, samples } = quorum;
   const needed = quorumOf(members);

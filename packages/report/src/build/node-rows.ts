@@ -1,10 +1,10 @@
 import type { Entry, Plan } from '@moult/rolling-upgrade/internal';
 import type { NodeRow } from '../model/node-row.js';
-import type { QuorumSeen } from '../model/quorum.js';
+import type { ObservedQuorum } from '../model/quorum.js';
 import type { StepTaken } from './steps-taken.js';
 
 /** An observation of a node, from the cloud and from its member. Unknown values are null. */
-export interface NodeSeen {
+export interface ObservedNode {
   readonly instance: string | null;
   readonly volume: string | null;
   readonly address: string | null;
@@ -15,8 +15,8 @@ export interface NodeSeen {
 /** The observations of a node before and after the run. */
 export interface NodeFacts {
   readonly node: string;
-  readonly before: NodeSeen | null;
-  readonly after: NodeSeen | null;
+  readonly before: ObservedNode | null;
+  readonly after: ObservedNode | null;
 }
 
 /** The inputs of the node table. */
@@ -25,7 +25,7 @@ export interface NodeParts {
   readonly entries: readonly Entry[];
   readonly steps: readonly StepTaken[];
   readonly nodes: readonly NodeFacts[];
-  readonly quorum: QuorumSeen | null;
+  readonly quorum: ObservedQuorum | null;
 }
 
 const unsampled = { outMs: null, termIncrements: null, leaderChanges: null };
@@ -35,7 +35,7 @@ export function nodeRowsOf(parts: NodeParts): readonly NodeRow[] {
   const launched = launchedInstances(parts.entries);
   return parts.plan.nodes.map(({ name: node, zone }) => {
     const { before, after } = parts.nodes.find((one) => one.node === node) ?? { before: null, after: null };
-    const both = (fact: keyof NodeSeen): NodeRow['nodeId'] => ({
+    const both = (fact: keyof ObservedNode): NodeRow['nodeId'] => ({
       before: before?.[fact] ?? null,
       after: after?.[fact] ?? null,
     });

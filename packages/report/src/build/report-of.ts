@@ -2,10 +2,10 @@ import { type Entry, type Plan, deadlinesOf, nodeOfSubject } from '@moult/rollin
 import type { Changed, ImageFacts, TerraformChange } from '../model/change.js';
 import type { Environment } from '../model/environment.js';
 import type { Stretch } from '../model/instants.js';
-import type { QuorumSeen } from '../model/quorum.js';
+import type { ObservedQuorum } from '../model/quorum.js';
 import { reportVersion, type RunReport } from '../model/report.js';
 import type { Lane, Timeline } from '../model/timeline.js';
-import type { TrafficSeen } from '../model/traffic.js';
+import type { ObservedTraffic } from '../model/traffic.js';
 import type { Check } from '../model/verdict.js';
 import { derivedChecks } from './derived-checks.js';
 import { lastPhase } from './last-phase.js';
@@ -36,8 +36,8 @@ export interface ReportParts {
   readonly terraformCalls?: readonly TerraformCall[];
   readonly nodes: readonly NodeFacts[];
   readonly faults: readonly Fault[];
-  readonly traffic: TrafficSeen | null;
-  readonly quorum: QuorumSeen | null;
+  readonly traffic: ObservedTraffic | null;
+  readonly quorum: ObservedQuorum | null;
   /** The caller's checks, in addition to those that the report derives. */
   readonly checks: readonly Check[];
   /**

@@ -1,6 +1,6 @@
 import { type Entry, nodeOfSubject } from '@moult/rolling-upgrade/internal';
 import type { Environment } from '../model/environment.js';
-import type { TrafficSeen } from '../model/traffic.js';
+import type { ObservedTraffic } from '../model/traffic.js';
 import type { Cause, Check, ReportVerdict } from '../model/verdict.js';
 import { lastPhase } from './last-phase.js';
 import type { StepTaken } from './steps-taken.js';
@@ -17,7 +17,7 @@ export interface VerdictParts {
   readonly speed: readonly Check[] | null;
   /** The number of checks that the caller supplied, excluding those that the report computes itself. */
   readonly made: number;
-  readonly traffic: TrafficSeen | null;
+  readonly traffic: ObservedTraffic | null;
   readonly environment: Environment;
   readonly expected: ExpectedEnd;
 }
@@ -94,7 +94,7 @@ function remark({ name, evidence }: Check): Cause {
 }
 
 function trafficCauses(
-  { verdict, gaps, maxGapMs, writes }: TrafficSeen,
+  { verdict, gaps, maxGapMs, writes }: ObservedTraffic,
   speed: VerdictParts['speed'],
 ): readonly Cause[] {
   switch (verdict.kind) {

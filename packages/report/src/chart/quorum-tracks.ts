@@ -1,4 +1,4 @@
-import { hasTerms, type LeaderTerm, type QuorumSeen } from '../model/quorum.js';
+import { hasTerms, type LeaderTerm, type ObservedQuorum } from '../model/quorum.js';
 import type { RunReport } from '../model/report.js';
 import { html, type Markup } from '../markup.js';
 import { duration, memberWords, sinceStart } from '../words.js';
@@ -17,7 +17,7 @@ export function quorumTracks(report: RunReport, frame: Frame): readonly Track[] 
       note: `${hasTerms(quorum) ? quorum.termIncrements : quorum.leaderChanges} new`,
       height: termHeight + 12,
       drawn: html`<g data-track="leader"
-        >${quorum.reigns.map((reign, index) => drawLeaderTerm(report, frame, reign, index))}</g
+        >${quorum.reigns.map((leaderTerm, index) => drawLeaderTerm(report, frame, leaderTerm, index))}</g
       >`,
     },
     {
@@ -30,14 +30,14 @@ export function quorumTracks(report: RunReport, frame: Frame): readonly Track[] 
   return quorum.leaderless === true ? tracks.slice(1) : tracks;
 }
 
-function drawLeaderTerm(report: RunReport, frame: Frame, reign: LeaderTerm, index: number): Markup {
-  const { x, width } = extent(frame, reign);
-  const who = reign.leader ?? 'no leader';
-  const title = reign.term === 0 ? who : `${who}, term ${reign.term}`;
-  const texts = reign.term === 0 ? [who] : [title, who, `${reign.term}`];
+function drawLeaderTerm(report: RunReport, frame: Frame, leaderTerm: LeaderTerm, index: number): Markup {
+  const { x, width } = extent(frame, leaderTerm);
+  const who = leaderTerm.leader ?? 'no leader';
+  const title = leaderTerm.term === 0 ? who : `${who}, term ${leaderTerm.term}`;
+  const texts = leaderTerm.term === 0 ? [who] : [title, who, `${leaderTerm.term}`];
   const text = texts.find((one) => textWidth(one) + 6 <= width) ?? null;
-  const kind = reign.leader === null ? 'none' : index % 2 === 0 ? 'even' : 'odd';
-  const says = `${title}: ${sinceStart(report, reign.from)} to ${sinceStart(report, reign.to)} (${duration(reign.to - reign.from)})`;
+  const kind = leaderTerm.leader === null ? 'none' : index % 2 === 0 ? 'even' : 'odd';
+  const says = `${title}: ${sinceStart(report, leaderTerm.from)} to ${sinceStart(report, leaderTerm.to)} (${duration(leaderTerm.to - leaderTerm.from)})`;
   return html`<g class="reign ${kind}"
     ><title>${says}</title><rect x="${at(x)}" y="2" width="${at(width)}" height="${termHeight}" />${
       text === null ? null : html`<text x="${at(x + width / 2)}" y="17" text-anchor="middle">${text}</text>`
@@ -45,7 +45,7 @@ function drawLeaderTerm(report: RunReport, frame: Frame, reign: LeaderTerm, inde
   > `;
 }
 
-function drawVoters(report: RunReport, frame: Frame, { voters, members }: QuorumSeen): Markup {
+function drawVoters(report: RunReport, frame: Frame, { voters, members }: ObservedQuorum): Markup {
   return html`<g data-track="voters"
     >${voters.map((stretch) => {
       const { x, width } = extent(frame, stretch, 1);

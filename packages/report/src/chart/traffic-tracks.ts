@@ -1,7 +1,7 @@
 import { scaleLinear, scaleLog } from 'd3-scale';
 import { area, line } from 'd3-shape';
 import type { RunReport } from '../model/report.js';
-import type { TrafficBucket, TrafficSeen } from '../model/traffic.js';
+import type { TrafficBucket, ObservedTraffic } from '../model/traffic.js';
 import { html, type Markup, verbatim } from '../markup.js';
 import { sinceStart } from '../words.js';
 import { at, extent, type Frame, type Track } from './frame.js';
@@ -62,7 +62,7 @@ function rect(x: number, width: number, [top, bottom]: readonly [number, number]
   />`;
 }
 
-function drawLatency(frame: Frame, { series }: TrafficSeen): readonly Markup[] {
+function drawLatency(frame: Frame, { series }: ObservedTraffic): readonly Markup[] {
   const values = series.flatMap(({ p50, p99 }) => [p50 ?? [], p99 ?? []].flat());
   // The latency axis starts at 0.1 ms or more, because a log scale has no zero and no network responds faster.
   const least = Math.max(

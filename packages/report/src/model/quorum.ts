@@ -9,14 +9,14 @@ export interface LeaderTerm extends Stretch {
 }
 
 /** The number of leader changes in a time span. Re-electing the same node starts a term, but is not a change. */
-export function leaderChanges(reigns: readonly LeaderTerm[], { from, to }: Stretch): number {
-  const led = reigns.filter(({ leader }) => leader !== null);
+export function leaderChanges(leaderTerms: readonly LeaderTerm[], { from, to }: Stretch): number {
+  const led = leaderTerms.filter(({ leader }) => leader !== null);
   const begun = led.filter(({ leader }, index) => index > 0 && leader !== led[index - 1]?.leader);
-  return begun.filter((reign) => reign.from > from && reign.from <= to).length;
+  return begun.filter((leaderTerm) => leaderTerm.from > from && leaderTerm.from <= to).length;
 }
 
 /** Whether the members reported election terms. A described service reports only its leader. */
-export function hasTerms({ reigns }: Pick<QuorumSeen, 'reigns'>): boolean {
+export function hasTerms({ reigns }: Pick<ObservedQuorum, 'reigns'>): boolean {
   return reigns.length === 0 || reigns.some(({ term }) => term > 0);
 }
 
@@ -38,7 +38,7 @@ export interface NodeSampled {
 }
 
 /** The quorum over time, from querying each member directly several times a second. */
-export interface QuorumSeen extends Stretch {
+export interface ObservedQuorum extends Stretch {
   /** Set if the service has no leader. Voters are then the nodes that were up, and `reigns` is empty. */
   readonly leaderless?: true;
   readonly everyMs: number;
@@ -54,8 +54,8 @@ export interface QuorumSeen extends Stretch {
 
 const voterCount: z.ZodType<VoterCount> = z.strictObject({ ...stretch, voters: count });
 
-/** Validates a {@link QuorumSeen}. */
-export const quorumSchema: z.ZodType<QuorumSeen> = z.strictObject({
+/** Validates a {@link ObservedQuorum}. */
+export const quorumSchema: z.ZodType<ObservedQuorum> = z.strictObject({
   ...stretch,
   leaderless: z.literal(true).exactOptional(),
   everyMs: length,

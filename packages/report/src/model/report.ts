@@ -6,11 +6,11 @@ import { stretch, type Stretch } from './instants.js';
 import { type NodeRow, nodeRowSchema } from './node-row.js';
 import { type Observed, observedSchema } from './observed.js';
 import { type PlanShape, planShapeSchema } from './plan-shape.js';
-import { type QuorumSeen, quorumSchema } from './quorum.js';
+import { type ObservedQuorum, quorumSchema } from './quorum.js';
 import { type RunCheck, runCheckSchema } from './run-check.js';
 import { type Timeline, timelineSchema } from './timeline.js';
 import { type Stop, stopSchema } from './stop.js';
-import { type TrafficSeen, trafficSchema } from './traffic.js';
+import { type ObservedTraffic, trafficSchema } from './traffic.js';
 import { type Check, checkSchema, type ReportVerdict, verdictSchema } from './verdict.js';
 
 /** The version of the document this package writes and reads. */
@@ -37,9 +37,9 @@ export interface RunReport {
   /** Omitted in a rehearsal's report. */
   readonly observed?: Observed;
   /** Null if there was no client traffic, as in most upgrades outside a rehearsal. */
-  readonly traffic: TrafficSeen | null;
+  readonly traffic: ObservedTraffic | null;
   /** Null if the members were not sampled. */
-  readonly quorum: QuorumSeen | null;
+  readonly quorum: ObservedQuorum | null;
   readonly environment: Environment;
 }
 

@@ -58,7 +58,7 @@ export type TrafficVerdict =
     };
 
 /** The clients' view of the cluster during the upgrade. Timestamps use the journal's clock. */
-export interface TrafficSeen extends Stretch {
+export interface ObservedTraffic extends Stretch {
   readonly verdict: TrafficVerdict;
   /** The interval between scheduled writes (ms), regardless of the outcome of earlier ones. */
   readonly everyMs: number;
@@ -85,8 +85,8 @@ const counts = { sent: count, acknowledged: count, failed: count, unknown: count
 const countsSchema: z.ZodType<TrafficCounts> = z.strictObject(counts);
 const latency = length.nullable();
 
-/** Validates a {@link TrafficSeen}. */
-export const trafficSchema: z.ZodType<TrafficSeen> = z.strictObject({
+/** Validates a {@link ObservedTraffic}. */
+export const trafficSchema: z.ZodType<ObservedTraffic> = z.strictObject({
   ...stretch,
   verdict: z.discriminatedUnion('kind', [
     z.strictObject({ kind: z.enum(['within', 'exceeded', 'no-window']) }),

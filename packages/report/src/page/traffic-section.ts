@@ -1,6 +1,6 @@
 import { findResolution } from '../model/observed.js';
 import type { RunReport } from '../model/report.js';
-import { answered, type TrafficCounts, type TrafficGap, type TrafficSeen } from '../model/traffic.js';
+import { answered, type TrafficCounts, type TrafficGap, type ObservedTraffic } from '../model/traffic.js';
 import { html, type Markup } from '../markup.js';
 import type { Section } from './section.js';
 import { table } from './table.js';
@@ -49,7 +49,7 @@ function testWrites({ observed }: RunReport): Markup {
     ${table({ caption: 'Test writes', head, rows, figures: [1, 2, 3, 4] })}`;
 }
 
-function schedule({ due, everyMs, minimumPerSecond, maxGapMs, perSecond, groups }: TrafficSeen): Markup {
+function schedule({ due, everyMs, minimumPerSecond, maxGapMs, perSecond, groups }: ObservedTraffic): Markup {
   // Only a workload of scripts has no groups of clients.
   const pace =
     groups.length === 0 ? ' on average, at the pace of workload.write' : ', without waiting for earlier ones';
@@ -60,7 +60,7 @@ function schedule({ due, everyMs, minimumPerSecond, maxGapMs, perSecond, groups 
   </p>`;
 }
 
-function counts({ writes, reads, groups }: TrafficSeen): Markup {
+function counts({ writes, reads, groups }: ObservedTraffic): Markup {
   const cells = (of: TrafficCounts): readonly string[] =>
     [of.sent, of.acknowledged, answered(of) - of.acknowledged, of.failed, of.unknown].map(grouped);
   return table({
@@ -75,7 +75,7 @@ function counts({ writes, reads, groups }: TrafficSeen): Markup {
   });
 }
 
-function outcomes({ writes }: TrafficSeen): Markup | null {
+function outcomes({ writes }: ObservedTraffic): Markup | null {
   if (writes.sent === 0) return null;
   return html`<p>
     ${grouped(answered(writes))} of ${grouped(writes.sent)} writes
@@ -86,7 +86,7 @@ function outcomes({ writes }: TrafficSeen): Markup | null {
   </p>`;
 }
 
-function latencies({ latency }: TrafficSeen): Markup {
+function latencies({ latency }: ObservedTraffic): Markup {
   if (latency === null) return html`<p>No write was acknowledged, so none has a latency.</p>`;
   const { p50, p90, p99, p999, max } = latency;
   return table({

@@ -9,20 +9,20 @@ const named = process.env['MOULT_CHROMIUM'] ?? '';
 const executablePath = named === '' ? '/usr/bin/chromium' : named;
 
 /** The viewport and colour scheme for opening a page. */
-export interface Look {
+export interface PageOptions {
   readonly width: number;
   readonly height: number;
   readonly scheme: 'light' | 'dark';
 }
 
 /** A typical desktop window. */
-export const desktop: Look = { width: 1280, height: 1024, scheme: 'light' };
+export const desktop: PageOptions = { width: 1280, height: 1024, scheme: 'light' };
 
 /** The same window at 400 % zoom: the 320 CSS pixels of WCAG 2.2, success criterion 1.4.10. */
-export const zoomed: Look = { width: 320, height: 256, scheme: 'light' };
+export const zoomed: PageOptions = { width: 320, height: 256, scheme: 'light' };
 
 /** An open page, with its errors and requests. */
-export interface Seen {
+export interface OpenPage {
   readonly page: Page;
   /** Errors of the console and of the page. */
   readonly errors: readonly string[];
@@ -50,7 +50,7 @@ export class TestBrowser implements AsyncDisposable {
     return new TestBrowser(browser, await mkdtemp(join(tmpdir(), 'moult-report-')));
   }
 
-  async open(html: string, { width, height, scheme }: Look = desktop): Promise<Seen> {
+  async open(html: string, { width, height, scheme }: PageOptions = desktop): Promise<OpenPage> {
     this.#files += 1;
     const file = join(this.#folder, `page-${this.#files}.html`);
     await writeFile(file, html);

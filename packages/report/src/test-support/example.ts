@@ -3,7 +3,7 @@ import { type Faults, prng, Scenario, simRules } from '@moult/rolling-upgrade/si
 import { intervalsOf, replacementsOf } from '../build/intervals-of.js';
 import type { ReportParts } from '../build/report-of.js';
 import type { ImageFacts } from '../model/change.js';
-import { type Tick, quorumFrom, trafficFrom } from './seen.js';
+import { type Tick, quorumFrom, trafficFrom } from './observations.js';
 
 /** The options of the example run. */
 export interface Story {
@@ -40,7 +40,7 @@ export async function exampleParts(story: Story = {}): Promise<ReportParts> {
   const scenario = new Scenario({ seed, nodes, rules: simRules({ leadership }) });
   if (story.image === 'bad') scenario.world.cloud.badImages.add('ami-2');
   const { world } = scenario;
-  const before = world.nodes.map((node) => nodeSeen(scenario, node.name));
+  const before = world.nodes.map((node) => observeNode(scenario, node.name));
   const plan = await scenario.mustPlan('upgrade', '2');
   const ticks: Tick[] = [];
   world.time.everyTick(() => {
@@ -64,7 +64,7 @@ export async function exampleParts(story: Story = {}): Promise<ReportParts> {
     nodes: plan.nodes.map(({ name: node }, index) => ({
       node,
       before: before[index] ?? null,
-      after: nodeSeen(scenario, node),
+      after: observeNode(scenario, node),
     })),
     faults: [],
     traffic: trafficFrom(ticks, { random: prng(seed), intervals }),
@@ -102,7 +102,7 @@ function environmentOf(plan: Plan, seed: number): ReportParts['environment'] {
   };
 }
 
-function nodeSeen({ world }: Scenario, name: string): NonNullable<ReportParts['nodes'][number]['before']> {
+function observeNode({ world }: Scenario, name: string): NonNullable<ReportParts['nodes'][number]['before']> {
   const node = world.nodes.find((one) => one.name === name);
   const machine = [...world.cloud.machines.values()].find(
     (one) => one.node === name && one.mounted !== null && one.state === 'running',

@@ -1,4 +1,4 @@
-import { answersOf, followersOf, leaderOf } from './seeing.js';
+import { queryMembers, listFollowers, findLeader } from './observing.js';
 import type { Outcome } from '../perform/outcome.js';
 import { hasLeader } from '../plan/traits.js';
 import { callFor, type Row, type Subject, waitForRecovery } from './subject.js';
@@ -11,8 +11,8 @@ export const acting: readonly Row[] = [
   {
     name: 'transferLeadership moves the leader, or is refused if the service does not support it',
     check: async (subject) => {
-      const from = await leaderOf(subject);
-      const [to = ''] = await followersOf(subject);
+      const from = await findLeader(subject);
+      const [to = ''] = await listFollowers(subject);
       const handOver = (): Promise<Outcome> =>
         subject.driver.transferLeadership(from, to, callFor(subject, 'hand-over'));
       let outcome = await handOver();
@@ -26,7 +26,7 @@ export const acting: readonly Row[] = [
       await subject.wait(subject.settleMs);
       // The new leader may not have been ready yet. The engine also retries a call that returns `again`.
       if (outcome.kind === 'again') outcome = await handOver();
-      const leader = await leaderOf(subject);
+      const leader = await findLeader(subject);
       return outcome.kind === 'done' && leader === to
         ? []
         : [
@@ -38,10 +38,10 @@ export const acting: readonly Row[] = [
     name: 'transferLeadership from a follower succeeds without changing the leader',
     check: async (subject) => {
       if (subject.driver.rules.traits.leadership !== 'transfer') return [];
-      const leader = await leaderOf(subject);
-      const [one = '', other = ''] = await followersOf(subject);
+      const leader = await findLeader(subject);
+      const [one = '', other = ''] = await listFollowers(subject);
       const outcome = await subject.driver.transferLeadership(one, other, callFor(subject, 'hand-over'));
-      const after = await leaderOf(subject);
+      const after = await findLeader(subject);
       return outcome.kind === 'done' && after === leader
         ? []
         : [
@@ -64,7 +64,7 @@ export const acting: readonly Row[] = [
       const problems = isInspected || isOfVolume ? [] : ['the result of saveSnapshot lacks inspected: "yes"'];
       if (!(Number(outcome.result['index']) > 0))
         problems.push('the result of saveSnapshot lacks a positive index');
-      return [...problems, ...(await unreadSentinels(subject))];
+      return [...problems, ...(await listUnreadSentinels(subject))];
     },
   },
   {
@@ -95,10 +95,10 @@ export const acting: readonly Row[] = [
     check: async (subject) => {
       const { guard } = await subject.driver.look(subject.nodes);
       if (guard.kind === 'off') await subject.driver.setGuard(guard.settings, callFor(subject, 'guard'));
-      const [victim = '', other = ''] = await followersOf(subject);
+      const [victim = '', other = ''] = await listFollowers(subject);
       await subject.stop(victim);
       await subject.wait(longAbsenceMs);
-      const voters = (await answersOf(subject)).get(other)?.voters ?? [];
+      const voters = (await queryMembers(subject)).get(other)?.voters ?? [];
       await subject.start(victim);
       await waitForRecovery(subject);
       if (guard.kind === 'off') await subject.driver.restoreGuard(guard.settings, callFor(subject, 'guard'));
@@ -111,7 +111,7 @@ export const acting: readonly Row[] = [
     name: 'the version rules allow an upgrade and a rollback that keep the same version',
     check: async (subject) => {
       const { rules } = subject.driver;
-      const version = [...(await answersOf(subject)).values()][0]?.version ?? '';
+      const version = [...(await queryMembers(subject)).values()][0]?.version ?? '';
       const forth = rules.versionPath(version, version, ['any']);
       const back = rules.wayBack({ from: version, to: version, spread: 'upgraded' });
       return forth.kind === 'allowed' && back.kind === 'allowed'
@@ -127,9 +127,9 @@ export const acting: readonly Row[] = [
  * Reports the members that cannot read the marker key that `saveSnapshot` wrote. In a leaderless service, only the node that is about to
  * stop gets the key.
  */
-async function unreadSentinels(subject: Subject): Promise<readonly string[]> {
+async function listUnreadSentinels(subject: Subject): Promise<readonly string[]> {
   const holders = hasLeader(subject.driver.rules.traits) ? subject.nodes : subject.nodes.slice(0, 1);
-  const answers = await answersOf(subject);
+  const answers = await queryMembers(subject);
   return holders.flatMap((node) => {
     const sentinel = answers.get(node)?.sentinel ?? 'unread';
     return sentinel === 'readable' ? [] : `the sentinel key on ${node} is "${sentinel}"; expected "readable"`;

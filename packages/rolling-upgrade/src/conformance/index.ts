@@ -1,7 +1,7 @@
 import { acting } from './acting.js';
 import { enduring } from './enduring.js';
 import { replicating } from './replicating.js';
-import { seeing } from './seeing.js';
+import { seeing } from './observing.js';
 import type { Row } from './subject.js';
 
 export { type RootsSubject, rootsConformance } from './roots.js';

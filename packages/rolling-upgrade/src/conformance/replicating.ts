@@ -1,5 +1,5 @@
 import { hasLeader } from '../plan/traits.js';
-import { answersOf } from './seeing.js';
+import { queryMembers } from './observing.js';
 import type { Row } from './subject.js';
 
 const rows: readonly Row[] = [
@@ -25,7 +25,7 @@ const rows: readonly Row[] = [
       const [victim = '', witness = ''] = subject.nodes;
       const seen = async (): Promise<string> => {
         await subject.wait(subject.settleMs);
-        return ((await answersOf(subject)).get(witness)?.sees ?? []).toSorted().join();
+        return ((await queryMembers(subject)).get(witness)?.sees ?? []).toSorted().join();
       };
       await subject.stop(victim);
       const away = await seen();

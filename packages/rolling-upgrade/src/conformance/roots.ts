@@ -1,6 +1,6 @@
 import type { Outcome } from '../perform/outcome.js';
 import type { Roots } from '../perform/ports.js';
-import type { RootsSeen } from '../model/roots.js';
+import type { ObservedRoots } from '../model/roots.js';
 import { callFor, type Row } from './subject.js';
 
 /** A running instance and the `Roots` implementation under test. Checks may replace its root volume any number of times. */
@@ -26,11 +26,11 @@ export const rootsConformance: readonly Row<RootsSubject>[] = [
   {
     name: 'replacing a root volume from an image keeps the instance, and leaves the old volume detached',
     check: async (subject) => {
-      const old = await rootOf(subject);
+      const old = await findRootVolume(subject);
       await subject.write('old');
-      const task = idIn(await byImage(subject, 'by-image', old), 'task');
+      const task = idIn(await replaceByImage(subject, 'by-image', old), 'task');
       await subject.wait(subject.settleMs);
-      const seen = await look(subject, { volumes: [old], tasks: [task] });
+      const seen = await observeRoots(subject, { volumes: [old], tasks: [task] });
       const now = seen.attached[0]?.volume ?? 'none';
       const problems =
         now === old || now === 'none' ? [`the instance has no new root volume (attached: ${now})`] : [];
@@ -47,12 +47,12 @@ export const rootsConformance: readonly Row<RootsSubject>[] = [
   {
     name: 'replacing a root volume from a snapshot restores the files in that snapshot',
     check: async (subject) => {
-      const old = await rootOf(subject);
+      const old = await findRootVolume(subject);
       await subject.write('own');
       const snapshot = await snapshotOf(subject, 'own', old);
-      await byImage(subject, 'away', old);
+      await replaceByImage(subject, 'away', old);
       await subject.wait(subject.settleMs);
-      const between = await rootOf(subject);
+      const between = await findRootVolume(subject);
       const by = { kind: 'snapshot', snapshot } as const;
       const call = callFor(subject, 'back');
       const { instance } = subject;
@@ -69,17 +69,17 @@ export const rootsConformance: readonly Row<RootsSubject>[] = [
   {
     name: 'the same idempotency token returns the same snapshot or task, and a new token creates a new snapshot',
     check: async (subject) => {
-      const old = await rootOf(subject);
+      const old = await findRootVolume(subject);
       const problems: string[] = [];
       const taken = [];
       for (const token of ['one', 'one', 'two']) taken.push(await snapshotOf(subject, token, old));
       if (taken[0] !== taken[1] || taken[1] === taken[2]) problems.push(`snapshots: ${taken.join()}`);
-      const first = idIn(await byImage(subject, 'once', old), 'task');
-      const second = idIn(await byImage(subject, 'once', old), 'task');
+      const first = idIn(await replaceByImage(subject, 'once', old), 'task');
+      const second = idIn(await replaceByImage(subject, 'once', old), 'task');
       if (first !== second)
         problems.push(`the same token started two replacement tasks: ${first}, ${second}`);
       await subject.wait(subject.settleMs);
-      const late = idIn(await byImage(subject, 'once', old), 'task');
+      const late = idIn(await replaceByImage(subject, 'once', old), 'task');
       return late === first
         ? problems
         : [...problems, `the token of a finished task started another task: ${late}`];
@@ -88,7 +88,7 @@ export const rootsConformance: readonly Row<RootsSubject>[] = [
   {
     name: 'removing an attached root volume is refused, and removing a replaced one is idempotent',
     check: async (subject) => {
-      const old = await rootOf(subject);
+      const old = await findRootVolume(subject);
       const remove = (volume: string): Promise<Outcome> =>
         subject.roots.remove({ kind: 'remove-root', volume }, callFor(subject, 'remove'));
       const early = await remove(old);
@@ -96,7 +96,7 @@ export const rootsConformance: readonly Row<RootsSubject>[] = [
         early.kind === 'refused'
           ? []
           : [`removing an attached root volume returned "${early.kind}"; expected "refused"`];
-      await byImage(subject, 'replaced', old);
+      await replaceByImage(subject, 'replaced', old);
       await subject.wait(subject.settleMs);
       for (const time of ['first', 'second']) {
         const { kind } = await remove(old);
@@ -104,7 +104,7 @@ export const rootsConformance: readonly Row<RootsSubject>[] = [
           problems.push(`the ${time} removal of the old root volume returned "${kind}"; expected "done"`);
         await subject.wait(subject.settleMs);
       }
-      const { volumes } = await look(subject, { volumes: [old], tasks: [] });
+      const { volumes } = await observeRoots(subject, { volumes: [old], tasks: [] });
       return volumes.length === 0
         ? problems
         : [...problems, 'the old root volume still exists after its removal'];
@@ -112,19 +112,19 @@ export const rootsConformance: readonly Row<RootsSubject>[] = [
   },
 ];
 
-function look(
+function observeRoots(
   { roots, instance }: RootsSubject,
   asked: { readonly volumes: readonly string[]; readonly tasks: readonly string[] },
-): Promise<RootsSeen> {
+): Promise<ObservedRoots> {
   return roots.look({ ...asked, instances: [instance], snapshots: [] });
 }
 
-async function rootOf(subject: RootsSubject): Promise<string> {
-  const { attached } = await look(subject, { volumes: [], tasks: [] });
+async function findRootVolume(subject: RootsSubject): Promise<string> {
+  const { attached } = await observeRoots(subject, { volumes: [], tasks: [] });
   return attached.find(({ instance }) => instance === subject.instance)?.volume ?? 'none';
 }
 
-function byImage(subject: RootsSubject, token: string, volume: string): Promise<Outcome> {
+function replaceByImage(subject: RootsSubject, token: string, volume: string): Promise<Outcome> {
   const { instance, image } = subject;
   const by = { kind: 'image', image } as const;
   return subject.roots.replace({ kind: 'replace-root', instance, volume, by }, callFor(subject, token));

@@ -1,8 +1,8 @@
 import { type Progress, type SubjectProgress, subjectOf } from '../journal/progress.js';
 import type { RootProgress } from '../journal/root-progress.js';
-import type { RootsAsked } from '../model/roots.js';
+import type { RootsQuery } from '../model/roots.js';
 import { answerOf } from '../model/health.js';
-import type { GuestSeen } from '../model/observation.js';
+import type { ObservedGuest } from '../model/observation.js';
 import { guestOf, type NodeSite } from './site.js';
 
 /** The current root volume of the node's instance; null if it has none or none was observed. */
@@ -22,7 +22,7 @@ export function isRollingBack(here: NodeSite): boolean {
 }
 
 /** The status that the instance recently reported from its current root volume; null if it is unreachable. */
-export function rootGuest(here: NodeSite): Extract<GuestSeen['answer'], { kind: 'answered' }> | null {
+export function rootGuest(here: NodeSite): Extract<ObservedGuest['answer'], { kind: 'answered' }> | null {
   const guest = guestOf(here, here.move.from);
   const root = rootVolume(here);
   return guest === null || root === null || guest.root !== root ? null : guest;
@@ -75,7 +75,7 @@ export function reachesOthers({ plan, observation, subject }: NodeSite): boolean
 }
 
 /** The root volumes, snapshots and tasks that an observation must cover: those of the nodes whose replacement is unfinished. */
-export function rootsInProgress({ plan, subjects }: Progress): Omit<RootsAsked, 'instances'> {
+export function rootsInProgress({ plan, subjects }: Progress): Omit<RootsQuery, 'instances'> {
   const inHand = Object.entries(subjects).filter(([, { steps }]) => steps['retire-old']?.kind !== 'passed');
   const open = inHand.map(([, subject]) => subject);
   const names = new Set(inHand.map(([name]) => name));

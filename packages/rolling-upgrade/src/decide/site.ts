@@ -1,9 +1,9 @@
 import type { ImageChecks } from '../model/image-check.js';
 import { byInstance, groupByNode } from '../model/index-of.js';
 import { narrowToNode } from '../model/node-targets.js';
-import type { GuestSeen, InstanceSeen, Observation } from '../model/observation.js';
+import type { ObservedGuest, ObservedInstance, Observation } from '../model/observation.js';
 import type { NodeSpec } from '../model/release.js';
-import type { LookFocus } from '../model/service-call.js';
+import type { ObservationFocus } from '../model/service-call.js';
 import { opening, type StepName, type Subject } from '../model/step-name.js';
 import { hasPassed, type Progress, subjectOf } from '../journal/progress.js';
 import type { Effect, Result } from '../journal/effect.js';
@@ -163,7 +163,9 @@ function nodesToShow(progress: Progress, last?: Observation): readonly string[] 
 export function chooseScope(
   progress: Progress,
   last?: Observation,
-): Readonly<Record<'members' | 'nodes', readonly string[] | undefined>> & { readonly focus: LookFocus } {
+): Readonly<Record<'members' | 'nodes', readonly string[] | undefined>> & {
+  readonly focus: ObservationFocus;
+} {
   const { plan } = progress;
   const begun = [...nodesInHand(progress)].filter(
     (node) => 'save-snapshot' in subjectOf(progress, node).steps,
@@ -188,13 +190,13 @@ export function replacementOf(progress: Progress, node: string): string | null {
 }
 
 /** The node's instances that are not terminated, except its replacement. One that is shutting down may still be running. */
-export function oldInstances({ observation, node, replacement }: NodeSite): readonly InstanceSeen[] {
+export function oldInstances({ observation, node, replacement }: NodeSite): readonly ObservedInstance[] {
   const all = groupByNode(observation.cloud.instances).get(node.name) ?? [];
   return all.filter((one) => one.id !== replacement && one.state !== 'terminated');
 }
 
 /** The node's old instances that still have to be terminated. */
-export function othersOf(here: NodeSite): readonly InstanceSeen[] {
+export function othersOf(here: NodeSite): readonly ObservedInstance[] {
   return oldInstances(here).filter((one) => one.state !== 'shutting-down');
 }
 
@@ -242,7 +244,7 @@ export function ownerOf(step: StepName, here: Subject): Subject {
 export function guestOf(
   { observation, plan, replacement }: NodeSite,
   instance: string | null = replacement,
-): Extract<GuestSeen['answer'], { kind: 'answered' }> | null {
+): Extract<ObservedGuest['answer'], { kind: 'answered' }> | null {
   const guest = instance === null ? undefined : byInstance(observation.guests).get(instance);
   if (guest === undefined || guest.answer.kind === 'silent') return null;
   return observation.at - guest.at > plan.settings.freshMs ? null : guest.answer;

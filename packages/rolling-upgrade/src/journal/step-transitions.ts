@@ -25,7 +25,7 @@ export function stepStarted(progress: Progress, fact: FactOf<'step-started'>, en
 export function effectIntended(progress: Progress, fact: FactOf<'effect-intended'>, entry: Entry): Progress {
   const before = stateOf(progress, fact);
   if (before === undefined || before.kind === 'passed') throw illegal(entry, fact, 'is not under way');
-  sameAttempt(progress, fact, entry);
+  requireSameAttempt(progress, fact, entry);
   return put(addUndo(progress, fact.effect), fact, {
     ...before,
     kind: 'intended',
@@ -38,7 +38,7 @@ export function effectIntended(progress: Progress, fact: FactOf<'effect-intended
 export function effectDone(progress: Progress, fact: FactOf<'effect-done'>, entry: Entry): Progress {
   const before = stateOf(progress, fact);
   if (before?.kind !== 'intended') throw illegal(entry, fact, 'had no effect under way');
-  sameAttempt(progress, fact, entry);
+  requireSameAttempt(progress, fact, entry);
   return put(removeUndo(progress, before.effect), fact, {
     ...before,
     kind: 'acted',
@@ -137,7 +137,7 @@ function stageAfter(stage: Stage, fact: StepFact): Stage {
   return fact.step === 'prove' && fact.kind === 'step-passed' ? 'proven' : stage;
 }
 
-function sameAttempt(
+function requireSameAttempt(
   progress: Progress,
   fact: FactOf<'effect-intended' | 'effect-done'>,
   entry: Entry,

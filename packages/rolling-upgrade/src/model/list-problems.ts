@@ -1,4 +1,4 @@
-import type { MemberSeen } from './observation.js';
+import type { ObservedMember } from './observation.js';
 import type { MemberProblem, ProblemKind } from './problem.js';
 
 /** The kinds that say how a member behaves, but not why. */
@@ -10,7 +10,7 @@ const symptoms: ReadonlySet<ProblemKind> = new Set<ProblemKind>([
 ]);
 
 /** Why a member is not healthy, causes before symptoms. Empty if it is healthy. Also covers drivers that report no problems. Pure. */
-export function listProblems({ node, answer }: Omit<MemberSeen, 'at'>): readonly MemberProblem[] {
+export function listProblems({ node, answer }: Omit<ObservedMember, 'at'>): readonly MemberProblem[] {
   if (answer.kind === 'answered' && answer.healthy)
     return answer.voters.includes(node) || answer.isNonVoter === true
       ? []

@@ -1,7 +1,7 @@
-import type { AgentSeen } from './agent.js';
+import type { ObservedAgent } from './agent.js';
 import type { AbsenceLimit, DataRepair, DataRepairSchedule } from './data-repair.js';
 import type { MemberProblem } from './problem.js';
-import type { RootsSeen } from './roots.js';
+import type { ObservedRoots } from './roots.js';
 import type { Downtime } from './downtime.js';
 import type { StateAtRisk } from './state-at-risk.js';
 import type { UnsafeSetting } from './unsafe-setting.js';
@@ -15,9 +15,9 @@ export type Instant = number;
  */
 export interface Observation {
   readonly at: Instant;
-  readonly cloud: CloudSeen;
-  readonly guests: readonly GuestSeen[];
-  readonly service: ServiceSeen;
+  readonly cloud: ObservedCloud;
+  readonly guests: readonly ObservedGuest[];
+  readonly service: ObservedService;
   /** The nodes whose instances, volumes and snapshots were queried. Omitted if all were. */
   readonly shown?: readonly string[];
   /** The measured round trip between the runner and the instances (ms). Omitted if unknown. */
@@ -25,18 +25,18 @@ export interface Observation {
 }
 
 /** The state that the cloud's API reports. */
-export interface CloudSeen {
-  readonly instances: readonly InstanceSeen[];
-  readonly volumes: readonly VolumeSeen[];
-  readonly snapshots: readonly VolumeSnapshotSeen[];
+export interface ObservedCloud {
+  readonly instances: readonly ObservedInstance[];
+  readonly volumes: readonly ObservedVolume[];
+  readonly snapshots: readonly ObservedVolumeSnapshot[];
   /** When the credentials in use expire, or `never`. */
   readonly credentialsEnd: Instant | 'never';
   /** The state of the root volumes and their replacement tasks. Present only under the strategy `replace-root-volume`. */
-  readonly roots?: RootsSeen;
+  readonly roots?: ObservedRoots;
 }
 
 /** An instance found by the cluster's and node's tags. */
-export interface InstanceSeen {
+export interface ObservedInstance {
   readonly id: string;
   readonly node: string;
   readonly image: string;
@@ -65,7 +65,7 @@ export interface Loss {
 }
 
 /** A data volume, found by its id. */
-export interface VolumeSeen {
+export interface ObservedVolume {
   readonly id: string;
   readonly zone: string;
   readonly attachment:
@@ -82,7 +82,7 @@ export interface VolumeSeen {
 }
 
 /** A snapshot of a data volume, tagged with the plan it was taken for. */
-export interface VolumeSnapshotSeen {
+export interface ObservedVolumeSnapshot {
   readonly id: string;
   readonly volume: string;
   readonly plan: string;
@@ -90,7 +90,7 @@ export interface VolumeSnapshotSeen {
 }
 
 /** The status that an instance reports when it is queried directly, for example over SSH. */
-export interface GuestSeen {
+export interface ObservedGuest {
   readonly instance: string;
   readonly at: Instant;
   readonly answer:
@@ -115,7 +115,7 @@ export interface GuestSeen {
         /** The IP addresses in the instance's metadata. A moved address counts as arrived once it is listed here. */
         readonly addresses: readonly string[];
         /** Disk usage. Values that the instance does not report are omitted, which is not an error. */
-        readonly disks?: DisksSeen;
+        readonly disks?: ObservedDisks;
         /**
          * The root volume that the instance booted from, identified by its SSH host key. Only for `replace-root-volume`, where a response
          * from the old system must not be mistaken for one from the new.
@@ -154,22 +154,22 @@ export interface ServiceCrash {
 }
 
 /** The usage of the file systems that a member depends on. */
-export interface DisksSeen {
-  readonly root?: DiskSeen;
+export interface ObservedDisks {
+  readonly root?: ObservedDisk;
   /** The data volume, while it is mounted. */
-  readonly data?: DiskSeen;
+  readonly data?: ObservedDisk;
 }
 
 /** The size of a file system, and the space that is available to the service. */
-export interface DiskSeen {
+export interface ObservedDisk {
   readonly bytes: number;
   readonly freeBytes: number;
 }
 
 /** The state of the service, from querying each member directly. */
-export interface ServiceSeen {
-  readonly members: readonly MemberSeen[];
-  readonly guard: GuardSeen;
+export interface ObservedService {
+  readonly members: readonly ObservedMember[];
+  readonly guard: ObservedGuard;
   readonly unsafe: readonly UnsafeSetting[];
   /** The groups of nodes that hold the same data. Required for a leaderless service: while they are missing, no node is taken down. */
   readonly groups?: readonly ReplicaGroup[];
@@ -184,7 +184,7 @@ export interface ServiceSeen {
   /** The limits on a member's absence, beyond which deleted data returns. */
   readonly absenceLimits?: readonly AbsenceLimit[];
   /** The client agents. They never block a rollout. Omitted if the service has none, or no member could list them. */
-  readonly agents?: readonly AgentSeen[];
+  readonly agents?: readonly ObservedAgent[];
   /** Warnings about settings that do not block a rolling upgrade, one sentence each. */
   readonly cautions?: readonly string[];
   /** State outside the replicated data that replacing a node or moving leadership would lose. The planner ignores it; its caller decides. */
@@ -228,7 +228,7 @@ export interface ReplicaGroup {
 }
 
 /** One member's own report. */
-export interface MemberSeen {
+export interface ObservedMember {
   readonly node: string;
   readonly at: Instant;
   readonly answer: MemberSilence | MemberAnswer;
@@ -294,7 +294,7 @@ export interface MemberAnswer {
 }
 
 /** The state of the guard, the setting that stops a service from removing absent members, and the values to restore after the run. */
-export type GuardSeen =
+export type ObservedGuard =
   | { readonly kind: 'not-needed' }
   | { readonly kind: 'unread' }
   | { readonly kind: 'on' | 'off'; readonly settings: Readonly<Record<string, string>> };

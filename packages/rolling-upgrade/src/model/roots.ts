@@ -1,13 +1,13 @@
-import type { VolumeSeen, VolumeSnapshotSeen } from './observation.js';
+import type { ObservedVolume, ObservedVolumeSnapshot } from './observation.js';
 
 /** The state of root volumes and of the tasks that replace them. Like all cloud reads, it is eventually consistent. */
-export interface RootsSeen {
+export interface ObservedRoots {
   /** One entry for each queried instance that is visible. */
   readonly attached: readonly AttachedRoot[];
   /** The replaced root volumes that were queried and still exist. */
-  readonly volumes: readonly Pick<VolumeSeen, 'id' | 'attachment'>[];
-  readonly snapshots: readonly VolumeSnapshotSeen[];
-  readonly tasks: readonly RootTaskSeen[];
+  readonly volumes: readonly Pick<ObservedVolume, 'id' | 'attachment'>[];
+  readonly snapshots: readonly ObservedVolumeSnapshot[];
+  readonly tasks: readonly ObservedRootTask[];
 }
 
 /** The root volume of an instance; null if a failed replacement has left it without one. */
@@ -22,14 +22,14 @@ export interface AttachedRoot {
  * `in-progress`, because their outcome is not final. Source:
  * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_ReplaceRootVolumeTask.html
  */
-export interface RootTaskSeen {
+export interface ObservedRootTask {
   readonly id: string;
   readonly instance: string;
   readonly state: 'pending' | 'in-progress' | 'succeeded' | 'failed' | 'failed-detached';
 }
 
 /** The resources to observe, by id, so that an adopted cluster's resources need no tags. */
-export interface RootsAsked {
+export interface RootsQuery {
   readonly instances: readonly string[];
   readonly volumes: readonly string[];
   readonly snapshots: readonly string[];

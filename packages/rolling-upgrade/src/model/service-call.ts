@@ -31,7 +31,7 @@ export interface PendingUndo {
 }
 
 /** The nodes that a run is working on. A driver may limit its expensive queries to them. */
-export interface LookFocus {
+export interface ObservationFocus {
   /** The nodes that need `stopBlockers`. */
   readonly stopping: readonly string[];
   /** The nodes that need `waitsFor` and `sentinel`. */

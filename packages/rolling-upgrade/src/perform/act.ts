@@ -7,7 +7,7 @@ import { no, reopen } from '../journal/verdict.js';
 import type { Observation } from '../model/observation.js';
 import type { Plan } from '../plan/plan.js';
 import type { StopSignal } from './events.js';
-import { leaseForCall } from './hold-lease.js';
+import { checkLeaseForCall } from './hold-lease.js';
 import type { Outcome } from './outcome.js';
 import { perform } from './perform.js';
 import type { Ports } from './ports.js';
@@ -42,7 +42,7 @@ interface What {
  */
 export async function act(ports: Ports, held: Held, what: What): Promise<Acted> {
   const { plan, decision } = what;
-  const answer = await leaseForCall(ports, held, plan);
+  const answer = await checkLeaseForCall(ports, held, plan);
   if (answer.kind === 'taken') return { kind: 'not-holder', by: answer.by };
   if (what.stop.wish() === 'now') return { kind: 'stopped' };
   const token = tokenOf(

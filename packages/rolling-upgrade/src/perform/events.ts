@@ -4,7 +4,7 @@ import type { Effect } from '../journal/effect.js';
 import type { Entry } from '../journal/fact.js';
 import type { Halt } from '../journal/halt.js';
 import type { PausingCheck } from '../model/check.js';
-import type { ServiceSeen } from '../model/observation.js';
+import type { ObservedService } from '../model/observation.js';
 import type { Subject } from '../model/step-name.js';
 import type { Outcome } from './outcome.js';
 
@@ -14,7 +14,7 @@ export type RunEvent =
   | {
       readonly kind: 'looked';
       readonly at: number;
-      readonly service: ServiceSeen;
+      readonly service: ObservedService;
       /** Present while the run is being aborted. */
       readonly abort?: AbortWait;
       /** The settings (ms) in effect, once an operator has raised `memberMs`. */

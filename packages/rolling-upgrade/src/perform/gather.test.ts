@@ -5,9 +5,9 @@ import { gather } from './gather.js';
 test('equal voter lists are shared, and a different one is preserved', async () => {
   const scenario = new Scenario({ seed: 2, nodes: 5 });
   const { ports } = scenario.hands();
-  const look = ports.driver.look.bind(ports.driver);
+  const observe = ports.driver.look.bind(ports.driver);
   ports.driver.look = async (nodes) => {
-    const seen = await look(nodes);
+    const seen = await observe(nodes);
     const members = seen.members.map((member) => {
       if (member.answer.kind === 'silent') return member;
       const voters = member.answer.voters.slice(member.node === 'kv-4' ? 1 : 0);

@@ -1,26 +1,26 @@
-import type { MemberSeen, Observation, ServiceSeen } from '../model/observation.js';
-import type { LookFocus } from '../model/service-call.js';
+import type { ObservedMember, Observation, ObservedService } from '../model/observation.js';
+import type { ObservationFocus } from '../model/service-call.js';
 import type { Plan } from '../plan/plan.js';
 import type { ServiceDriver } from './service-driver.js';
-import type { RootsAsked } from '../model/roots.js';
+import type { RootsQuery } from '../model/roots.js';
 import type { Ports, Roots } from './ports.js';
 
 /** The read-only ports that an observation needs. */
-export interface LookPorts extends Pick<Ports, 'addProblems' | 'clock' | 'eyes'> {
+export interface ObservationPorts extends Pick<Ports, 'addProblems' | 'clock' | 'eyes'> {
   readonly driver: Pick<ServiceDriver, 'look'>;
   readonly roots?: Pick<Roots, 'look'>;
 }
 
 /** The cluster to observe. The strategy determines whether root volumes are queried. */
-type Looked = Pick<Plan, 'cluster' | 'nodes'> & Partial<Pick<Plan, 'strategy'>>;
+type ObservationTarget = Pick<Plan, 'cluster' | 'nodes'> & Partial<Pick<Plan, 'strategy'>>;
 
 /** The cloud resources to query, including replaced root volumes. The instances' current root volumes need not be listed. */
-interface AskedOfCloud extends Omit<RootsAsked, 'instances'> {
+interface AskedOfCloud extends Omit<RootsQuery, 'instances'> {
   /** The nodes whose instances, volumes and snapshots are queried. Default: all. */
   readonly nodes?: readonly string[] | undefined;
   /** The members that are queried. Default: all nodes. */
   readonly members?: readonly string[] | undefined;
-  readonly focus?: LookFocus;
+  readonly focus?: ObservationFocus;
 }
 
 /**
@@ -28,15 +28,15 @@ interface AskedOfCloud extends Omit<RootsAsked, 'instances'> {
  * The timestamp is taken before the first query, so no data is older than it says. Nothing is filtered or evaluated.
  */
 export async function gather(
-  ports: LookPorts,
-  plan: Looked,
+  ports: ObservationPorts,
+  plan: ObservationTarget,
   inHand?: ReadonlySet<string>,
   asked: AskedOfCloud = { volumes: [], snapshots: [], tasks: [] },
 ): Promise<Observation> {
   const at = ports.clock.now();
   const names = asked.members ?? plan.nodes.map((node) => node.name);
   const [{ cloud, guests }, service] = await Promise.all([
-    cloudAndGuests(ports, plan, { inHand, asked }),
+    observeCloudAndGuests(ports, plan, { inHand, asked }),
     ports.driver.look(names, asked.focus).then(shareLists),
   ]);
   const roundTripMs = ports.eyes.roundTripMs?.() ?? 0;
@@ -51,14 +51,14 @@ export async function gather(
 }
 
 /** Deduplicates equal member lists. Most members report the same one, and comparing them all would be quadratic in the cluster size. */
-function shareLists(service: ServiceSeen): ServiceSeen {
+function shareLists(service: ObservedService): ObservedService {
   const lists: (readonly string[])[] = [];
   const shared = (list: readonly string[]): readonly string[] => {
     const same = lists.find((one) => isSame(one, list));
     if (same === undefined) lists.push(list);
     return same ?? list;
   };
-  const members = service.members.map((member): MemberSeen => {
+  const members = service.members.map((member): ObservedMember => {
     const { answer } = member;
     if (answer.kind === 'silent') return member;
     const { voters, sees } = answer;
@@ -71,9 +71,9 @@ function isSame(list: readonly string[], other: readonly string[]): boolean {
   return list.length === other.length && list.every((name, at) => name === other[at]);
 }
 
-async function cloudAndGuests(
-  ports: LookPorts,
-  plan: Looked,
+async function observeCloudAndGuests(
+  ports: ObservationPorts,
+  plan: ObservationTarget,
   { inHand, asked }: { readonly inHand: ReadonlySet<string> | undefined; readonly asked: AskedOfCloud },
 ): Promise<Pick<Observation, 'cloud' | 'guests'>> {
   const { eyes } = ports;

@@ -8,7 +8,7 @@ type LeasePorts = Pick<Ports, 'clock' | 'lease'>;
  * Renews the lease before an observation if half of its time has elapsed. `taken` means that another runner holds it, and this one must
  * stop.
  */
-export async function leaseForObservation(
+export async function renewLeaseForObservation(
   ports: LeasePorts,
   held: Held,
   { settings }: Plan,
@@ -18,7 +18,11 @@ export async function leaseForObservation(
 }
 
 /** Checks the lease with the store before a call, and renews it if it could expire while the call is in flight. */
-export async function leaseForCall(ports: LeasePorts, held: Held, { settings }: Plan): Promise<LeaseAnswer> {
+export async function checkLeaseForCall(
+  ports: LeasePorts,
+  held: Held,
+  { settings }: Plan,
+): Promise<LeaseAnswer> {
   const answer = await ports.lease.check(held);
   if (answer.kind === 'taken' || answer.held.until - ports.clock.now() >= settings.callMs) return answer;
   return ports.lease.renew(answer.held, settings.leaseMs);

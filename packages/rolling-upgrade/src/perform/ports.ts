@@ -1,8 +1,8 @@
 import type { Effect } from '../journal/effect.js';
 import type { Journal } from '../journal/journal.js';
 import type { Lease } from '../journal/lease.js';
-import type { CloudSeen, GuestSeen, ServiceSeen } from '../model/observation.js';
-import type { RootsAsked, RootsSeen } from '../model/roots.js';
+import type { ObservedCloud, ObservedGuest, ObservedService } from '../model/observation.js';
+import type { RootsQuery, ObservedRoots } from '../model/roots.js';
 import type { ServiceDriver } from './service-driver.js';
 import type { Check } from './check.js';
 import type { Call } from './call.js';
@@ -63,7 +63,7 @@ export interface Guests {
 /** The port for root volumes. Only the strategy `replace-root-volume` needs it. */
 export interface Roots {
   /** Observes resources by id. The result is eventually consistent. */
-  look(asked: RootsAsked): Promise<RootsSeen>;
+  look(asked: RootsQuery): Promise<ObservedRoots>;
   /** Snapshots a root volume, or returns the snapshot already taken with this token. The result's `snapshot` is its id. */
   snapshot(effect: EffectOf<'snapshot-root'>, call: Call): Promise<Outcome>;
   /**
@@ -78,12 +78,15 @@ export interface Roots {
 /** The read-only port for the state of the cloud and the instances. */
 export interface Observer {
   /** Finds resources by tags and ids; the result is eventually consistent. If `nodes` is given, the instances of other nodes may be omitted. */
-  cloud(cluster: string, volumes: readonly string[], nodes?: readonly string[]): Promise<CloudSeen>;
+  cloud(cluster: string, volumes: readonly string[], nodes?: readonly string[]): Promise<ObservedCloud>;
   /**
    * Queries each instance directly. Under `replace-root-volume`, `roots` maps each instance to its root volume, which determines the
    * expected SSH host key.
    */
-  guests(instances: readonly string[], roots?: ReadonlyMap<string, string>): Promise<readonly GuestSeen[]>;
+  guests(
+    instances: readonly string[],
+    roots?: ReadonlyMap<string, string>,
+  ): Promise<readonly ObservedGuest[]>;
   /** The measured round trip to the instances (ms). The limit on an observation's age grows with it. */
   roundTripMs?(): number;
 }
@@ -114,7 +117,7 @@ export interface Ports {
   /** Makes the driver use a raised `memberMs` from now on; must be idempotent. Without it, the driver keeps its deadlines. */
   readonly setMemberMs?: (ms: number) => void;
   /** Adds the problems that the driver cannot see, such as those in a crashed member's log. It must not change any member's health. */
-  readonly addProblems?: (seen: ServiceSeen) => ServiceSeen;
+  readonly addProblems?: (seen: ObservedService) => ObservedService;
   /** The runner's checks. A run pauses between nodes if one that its plan names is missing. */
   readonly checks?: readonly Check[];
   readonly journal: Journal;

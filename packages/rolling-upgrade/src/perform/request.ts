@@ -24,7 +24,9 @@ export interface MemberTimeoutRequest extends Omit<Ask, 'kind'> {
 }
 
 /** Whether a request was recorded, or why it was refused. */
-export type Asked = { readonly kind: 'recorded' } | { readonly kind: 'refused'; readonly because: string };
+export type RequestOutcome =
+  | { readonly kind: 'recorded' }
+  | { readonly kind: 'refused'; readonly because: string };
 
 /** The retry limit for appends that collide with other writers. More collisions indicate another problem. */
 const collisions = 20;
@@ -32,14 +34,14 @@ const collisions = 20;
 /** Records an operator's request in the journal. An active runner reads it before its next step. */
 export async function ask(
   ports: Pick<Ports, 'journal' | 'clock'>,
-  wish: Ask | DeadlineRequest | MemberTimeoutRequest,
-): Promise<Asked> {
-  if (wish.because.trim() === '') return { kind: 'refused', because: `${wish.kind} needs a reason` };
-  const recorder = new Recorder(ports, wish.by);
+  request: Ask | DeadlineRequest | MemberTimeoutRequest,
+): Promise<RequestOutcome> {
+  if (request.because.trim() === '') return { kind: 'refused', because: `${request.kind} needs a reason` };
+  const recorder = new Recorder(ports, request.by);
   for (let count = 0; count < collisions; count += 1) {
     await recorder.catchUp();
     try {
-      const { kind } = await recorder.record(factOf(wish));
+      const { kind } = await recorder.record(factOf(request));
       if (kind === 'recorded') return { kind: 'recorded' };
     } catch (cause) {
       if (cause instanceof IllegalFact) return { kind: 'refused', because: cause.message };
@@ -49,13 +51,13 @@ export async function ask(
   return { kind: 'refused', because: 'other writers kept appending to the journal; try again' };
 }
 
-function factOf(wish: Ask | DeadlineRequest | MemberTimeoutRequest): Fact {
-  const { because } = wish;
-  switch (wish.kind) {
+function factOf(request: Ask | DeadlineRequest | MemberTimeoutRequest): Fact {
+  const { because } = request;
+  switch (request.kind) {
     case 'raise-deadlines':
-      return { kind: 'deadlines-raised', deadlinesMs: wish.deadlinesMs, because };
+      return { kind: 'deadlines-raised', deadlinesMs: request.deadlinesMs, because };
     case 'raise-member-timeout':
-      return { kind: 'deadlines-raised', deadlinesMs: {}, memberMs: wish.memberMs, because };
+      return { kind: 'deadlines-raised', deadlinesMs: {}, memberMs: request.memberMs, because };
     case 'pause':
       return { kind: 'paused', because };
     case 'resume':

@@ -17,9 +17,9 @@ import { CheckRunner } from './check-runner.js';
 import type { RunEnd, RunEvent } from './events.js';
 import { factOf } from './fact-of.js';
 import { gather } from './gather.js';
-import { leaseForObservation } from './hold-lease.js';
+import { renewLeaseForObservation } from './hold-lease.js';
 import { type LastAnswer, repeatsRejectedAttach, tooOld, withAnswer } from './last-answer.js';
-import { buildLookedEvent } from './looked-event.js';
+import { buildObservationEvent } from './observation-event.js';
 import { Monitor } from './monitor.js';
 import { notifyStop } from './notify-stop.js';
 import type { Outcome } from './outcome.js';
@@ -97,14 +97,14 @@ class Run {
     if (phase.kind === 'halted' && !this.checks.owesNotification(progress)) return phase;
     const attached = yield* this.#record({ kind: 'runner-attached', epoch: this.held.epoch });
     if (attached !== 'again') return attached;
-    const end = phase.kind === 'halted' ? phase : yield* this.#loop();
+    const end = phase.kind === 'halted' ? phase : yield* this.#runLoop();
     const idle = (): Promise<unknown> =>
       this.#ports.clock.sleep(this.#plan().settings.pollMs).then(() => this.#checkOwnership());
     yield* notifyStop(end, { checks: this.checks, recorder: this.#recorder, stop: this.#request.stop, idle });
     return end;
   }
 
-  async *#loop(): AsyncGenerator<RunEvent, RunEnd> {
+  async *#runLoop(): AsyncGenerator<RunEvent, RunEnd> {
     let blind = 0;
     let observation: Observation | undefined;
     for (;;) {
@@ -119,7 +119,7 @@ class Run {
         const scope = { nodes, members, focus, ...rootsInProgress(progress) };
         observation = await gather(this.#ports, this.#plan(), nodesInHand(progress), scope);
         this.#observingMs = this.#ports.clock.now() - observation.at;
-        yield buildLookedEvent({ plan: this.#plan(), progress, observation });
+        yield buildObservationEvent({ plan: this.#plan(), progress, observation });
         end = yield* this.#decideOn(observation);
         blind = 0;
       } catch (cause) {
@@ -147,12 +147,18 @@ class Run {
     const called = new Set<string>();
     for (let count = 0; count < maxDecisionsPerObservation; count += 1) {
       const { progress } = this.#recorder;
-      const wish = this.#request.stop.wish();
-      if (wish === 'now') return { kind: 'interrupted', at: 'now' };
+      const stopRequest = this.#request.stop.wish();
+      if (stopRequest === 'now') return { kind: 'interrupted', at: 'now' };
       const results = this.#monitor.update({ plan, progress, observation, called }, this.#ports.driver);
       const situation = { plan, progress, observation, called, rules: this.#ports.driver.rules, ...results };
       const { heldHalts, yielded } = this.#turns;
-      const { decision, watch } = decide({ watch: this.#watch, wish, heldHalts, yielded, ...situation });
+      const { decision, watch } = decide({
+        watch: this.#watch,
+        stopRequest,
+        heldHalts,
+        yielded,
+        ...situation,
+      });
       this.#watch = watch;
       const end = yield* this.#carryOut(decision, situation);
       if (end !== 'goes-on') return end;
@@ -233,7 +239,7 @@ class Run {
     if (outcome.kind === 'refused')
       return yield* this.#record(factOf(acted.refused(this.#recorder.progress, observation)));
     this.#lastAnswers.set(subject, { step, verdict: notYet(effect.kind, outcome.because) });
-    return this.#beforeRepeating(decision, observation, outcome);
+    return this.#prepareRepeat(decision, observation, outcome);
   }
 
   /** Reports that observing is too slow for any call, unless the observation has only aged since it arrived. */
@@ -245,7 +251,7 @@ class Run {
   }
 
   /** Before a call is retried, lets other nodes proceed if they may. Otherwise sleeps for one polling interval. */
-  async #beforeRepeating(
+  async #prepareRepeat(
     call: Omit<Wait, 'for'>,
     observation: Observation,
     last: Outcome,
@@ -277,7 +283,7 @@ class Run {
     await this.#recorder.catchUp();
     const { runner } = this.#recorder.progress;
     if (runner !== null && runner.by !== this.#request.holder) return { kind: 'overtaken', by: runner.by };
-    const answer = await leaseForObservation(this.#ports, this.held, this.#plan());
+    const answer = await renewLeaseForObservation(this.#ports, this.held, this.#plan());
     if (answer.kind === 'taken') return { kind: 'overtaken', by: answer.by };
     this.held = answer.held;
     return null;

@@ -1,7 +1,7 @@
 import type { Effect } from '../journal/effect.js';
-import type { LookFocus } from '../model/service-call.js';
+import type { ObservationFocus } from '../model/service-call.js';
 import type { ImageCheck } from '../model/image-check.js';
-import type { ServiceSeen } from '../model/observation.js';
+import type { ObservedService } from '../model/observation.js';
 import type { ServiceRules } from '../plan/service-rules.js';
 import type { Call } from './call.js';
 import type { Outcome } from './outcome.js';
@@ -21,7 +21,7 @@ export interface ServiceDriver {
    * other members' answers. Each report has the time of its query. Only a run passes `focus`. The driver may then start
    * owed data repairs and pause scheduled ones, in the background.
    */
-  look(nodes: readonly string[], focus?: LookFocus): Promise<ServiceSeen>;
+  look(nodes: readonly string[], focus?: ObservationFocus): Promise<ObservedService>;
 
   /**
    * Sends one request of a call in `traits.calls`. The result of `save` has `saved`. A long request continues in the background and gives

@@ -12,7 +12,7 @@ import { isRebuilt, isSelected, type Selection } from './repair.js';
 import { dataLost, olderThanData, otherNodeOut, rebuildWithoutQuorum } from './repair-checks.js';
 import { rootsNotReplaceable } from './root-volumes.js';
 import { pathFrom } from './conversion.js';
-import type { Ruling, ServiceRules, WayBack } from './service-rules.js';
+import type { Ruling, ServiceRules, DowngradeQuery } from './service-rules.js';
 import { isRecreation, type NodeState } from './situation.js';
 import { hasLeader, minBakeMsOf } from './traits.js';
 import { unsafeFor } from './unsafe-for.js';
@@ -204,7 +204,7 @@ function wayBack({ intent, release, observation, rules, states }: Request): read
   });
 }
 
-function factsOf({ service }: Observation): Pick<WayBack, 'facts'> {
+function factsOf({ service }: Observation): Pick<DowngradeQuery, 'facts'> {
   return service.facts === undefined ? {} : { facts: service.facts };
 }
 

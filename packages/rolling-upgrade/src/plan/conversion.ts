@@ -5,7 +5,7 @@ import type { Ruling, ServiceRules } from './service-rules.js';
 import type { NodeState } from './situation.js';
 
 /** The input for deciding whether a member can be upgraded to the planned version. */
-interface Asked {
+interface ConversionQuery {
   readonly intent: Intent;
   readonly release: Release;
   readonly rules: ServiceRules;
@@ -17,7 +17,10 @@ interface Asked {
  * Whether a member may be upgraded to the planned version, either directly or through the version that the image runs on unconverted data.
  * Pure.
  */
-export function pathFrom(version: string, { intent, release, rules, observation, unhealthy }: Asked): Ruling {
+export function pathFrom(
+  version: string,
+  { intent, release, rules, observation, unhealthy }: ConversionQuery,
+): Ruling {
   const { facts } = observation.service;
   const direct = rules.versionPath(version, release.serviceVersion, unhealthy, facts);
   if (direct.kind === 'allowed' || direct.converts === undefined || release.convertsFrom === undefined)
@@ -29,7 +32,7 @@ export function pathFrom(version: string, { intent, release, rules, observation,
 
 /** The data conversion that the planned version requires, with a warning for the operator; null if none is needed. Pure. */
 export function conversionOf(
-  { intent, release, rules, observation }: Omit<Asked, 'unhealthy'>,
+  { intent, release, rules, observation }: Omit<ConversionQuery, 'unhealthy'>,
   states: readonly NodeState[],
 ): (Conversion & { readonly says: string }) | null {
   const { serviceVersion: to, convertsFrom } = release;

@@ -1,5 +1,5 @@
 import { byId, byInstance, byNode } from '../model/index-of.js';
-import type { Observation, VolumeSeen } from '../model/observation.js';
+import type { Observation, ObservedVolume } from '../model/observation.js';
 import type { NodeSpec } from '../model/release.js';
 
 /** How a node has lost the data of its member. */
@@ -39,11 +39,11 @@ function wasMember(node: string, { cloud, service }: Observation): boolean {
  * Safety rule: a volume restored from a snapshot lacks the writes that its member has acknowledged since. If all volumes are restored, the
  * whole cluster was, and none is stale.
  */
-function isStale({ restored }: VolumeSeen, nodes: readonly NodeSpec[], { cloud }: Observation): boolean {
+function isStale({ restored }: ObservedVolume, nodes: readonly NodeSpec[], { cloud }: Observation): boolean {
   return restored === true && nodes.some(({ volume }) => byId(cloud.volumes).get(volume)?.restored !== true);
 }
 
-function isEmpty({ attachment }: VolumeSeen, { guests }: Observation): boolean {
+function isEmpty({ attachment }: ObservedVolume, { guests }: Observation): boolean {
   const guest = attachment.kind === 'free' ? undefined : byInstance(guests).get(attachment.instance)?.answer;
   return guest?.kind === 'answered' && guest.volume.kind === 'mounted' && guest.volume.empty === true;
 }

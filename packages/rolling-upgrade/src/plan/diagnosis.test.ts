@@ -1,17 +1,17 @@
 import { expect, test } from 'vitest';
-import type { GuestSeen } from '../model/observation.js';
+import type { ObservedGuest } from '../model/observation.js';
 import { Scenario } from '../simulator/scenario.js';
 import { diagnose } from './diagnosis.js';
 
 const timeout = { kind: 'silent', because: 'no answer within 2000 ms' } as const;
 
 /** Diagnoses a healthy cluster whose first `count` members time out, and whose instances answer with `guest` changed. */
-async function diagnoseTimeouts(count: number, guest: Partial<GuestSeen['answer']>) {
+async function diagnoseTimeouts(count: number, guest: Partial<ObservedGuest['answer']>) {
   const scenario = new Scenario({ seed: 1, nodes: 3 });
   const seen = await scenario.observe();
   const members = seen.service.members.map((one, at) => (at < count ? { ...one, answer: timeout } : one));
   const guests = seen.guests.map((one, at) =>
-    at < count ? ({ ...one, answer: { ...one.answer, ...guest } } as GuestSeen) : one,
+    at < count ? ({ ...one, answer: { ...one.answer, ...guest } } as ObservedGuest) : one,
   );
   return diagnose(scenario.release('1'), { ...seen, guests, service: { ...seen.service, members } });
 }

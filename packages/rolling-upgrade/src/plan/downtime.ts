@@ -1,9 +1,9 @@
 import type { Downtime } from '../model/downtime.js';
-import type { ServiceSeen } from '../model/observation.js';
+import type { ObservedService } from '../model/observation.js';
 
 /** The data that is unavailable while any of these nodes is stopped, each name once. Pure. */
 export function listDowntime(
-  { members }: Pick<ServiceSeen, 'members'>,
+  { members }: Pick<ObservedService, 'members'>,
   nodes: readonly string[],
 ): readonly Downtime[] {
   const all = members.flatMap(({ node, answer }) =>

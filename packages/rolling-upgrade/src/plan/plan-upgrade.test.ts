@@ -12,7 +12,7 @@ import { printPlan } from './print.js';
 import { describeRefusal } from './refusal.js';
 import type { ServiceRules } from './service-rules.js';
 
-interface Asked {
+interface PlanOptions {
   readonly intent?: Intent;
   readonly nodes?: number;
   readonly running?: '1' | '2' | 'nothing';
@@ -21,7 +21,7 @@ interface Asked {
   readonly change?: (seen: Writable<Observation>) => void;
 }
 
-async function planned(asked: Asked): Promise<Planned> {
+async function planned(asked: PlanOptions): Promise<Planned> {
   const scenario = new Scenario({ seed: 1, nodes: asked.nodes ?? 3, running: asked.running ?? '1' });
   scenario.world.time.pass(10_000);
   const observation = structuredClone(await scenario.observe()) as Writable<Observation>;
@@ -30,12 +30,12 @@ async function planned(asked: Asked): Promise<Planned> {
   return planUpgrade({ intent: asked.intent ?? 'upgrade', release, observation, rules: simRules() });
 }
 
-async function refusals(asked: Asked): Promise<readonly string[]> {
+async function refusals(asked: PlanOptions): Promise<readonly string[]> {
   const answer = await planned(asked);
   return answer.kind === 'refused' ? answer.refusals.map(describeRefusal) : [answer.kind];
 }
 
-async function order(asked: Asked): Promise<readonly string[]> {
+async function order(asked: PlanOptions): Promise<readonly string[]> {
   const answer = await planned(asked);
   return answer.kind === 'planned'
     ? answer.plan.moves.map((move) => `${move.node} ${move.place}`)

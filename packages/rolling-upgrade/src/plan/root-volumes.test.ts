@@ -8,27 +8,30 @@ import { planUpgrade, type Planned } from './plan-upgrade.js';
 import { printPlan } from './print.js';
 import { describeRefusal } from './refusal.js';
 
-type Seen = Writable<Observation>;
+type EditableObservation = Writable<Observation>;
 
 async function planned(
-  change: (seen: Seen) => void = () => undefined,
+  change: (seen: EditableObservation) => void = () => undefined,
   { running = '1', roots = [] }: { running?: '1' | '2'; roots?: readonly KnownRoot[] } = {},
 ): Promise<Planned> {
   const scenario = new Scenario({ seed: 1, nodes: 3, strategy: 'replace-root-volume', running });
   scenario.world.time.pass(10_000);
-  const observation = structuredClone(await scenario.observe()) as Seen;
+  const observation = structuredClone(await scenario.observe()) as EditableObservation;
   change(observation);
   const release = scenario.release('2');
   return planUpgrade({ intent: 'upgrade', release, observation, rules: simRules(), roots });
 }
 
 /** The planner's refusal for the first node. */
-async function refused(change: (seen: Seen) => void, roots: readonly KnownRoot[] = []): Promise<string> {
+async function refused(
+  change: (seen: EditableObservation) => void,
+  roots: readonly KnownRoot[] = [],
+): Promise<string> {
   const answer = await planned(change, { roots });
   return answer.kind === 'refused' ? (answer.refusals.map(describeRefusal)[0] ?? '') : answer.kind;
 }
 
-function onRoot(seen: Seen): void {
+function onRoot(seen: EditableObservation): void {
   for (const { instance, answer } of seen.guests)
     if (instance === 'i-001' && answer.kind === 'answered') answer.dataOn = 'vol-root-of-i-001';
 }
@@ -46,13 +49,13 @@ describe('replacing root volumes is refused', () => {
   });
 
   test('if no member reports its id', async () => {
-    const silent = (seen: Seen): void => {
+    const silent = (seen: EditableObservation): void => {
       for (const { answer } of seen.service.members) if (answer.kind === 'answered') delete answer.member;
     };
     expect(await refused(silent)).toContain('another member in its place would go unnoticed');
   });
 
-  test.each<[string, (seen: Seen) => void, string]>([
+  test.each<[string, (seen: EditableObservation) => void, string]>([
     ['without a port for them', (seen) => delete seen.cloud.roots, 'the root volume of i-001 was not seen'],
     [
       'if an instance is stopped',
@@ -81,7 +84,7 @@ describe('a node’s image', () => {
 
   test('does not make an empty member count as the original one', async () => {
     const roots = [{ node: 'kv-1', volume: 'vol-root-of-i-001', image: 'ami-1', member: 'the-first' }];
-    const wasOf = async (change?: (seen: Seen) => void): Promise<string | undefined> => {
+    const wasOf = async (change?: (seen: EditableObservation) => void): Promise<string | undefined> => {
       const answer = await planned(change, { roots });
       return answer.kind === 'planned' ? answer.plan.moves[0]?.was?.member : answer.kind;
     };

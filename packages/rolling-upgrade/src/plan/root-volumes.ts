@@ -1,4 +1,4 @@
-import type { InstanceSeen, Observation } from '../model/observation.js';
+import type { ObservedInstance, Observation } from '../model/observation.js';
 import type { NodeSpec, Release } from '../model/release.js';
 import type { KnownRoot } from '../model/roots.js';
 import type { Intent, NodeBefore } from './plan.js';
@@ -27,7 +27,7 @@ interface Request {
  */
 export function rootOf(
   { cloud }: Observation,
-  instance: InstanceSeen,
+  instance: ObservedInstance,
   roots: readonly KnownRoot[],
 ): RootState | undefined {
   const seen = cloud.roots?.attached.find((one) => one.instance === instance.id);
@@ -123,7 +123,11 @@ function obstacle(
   return wasInPlace ? null : dataElsewhere(spec, observation, instance);
 }
 
-function dataElsewhere({ volume }: NodeSpec, { guests }: Observation, { id }: InstanceSeen): string | null {
+function dataElsewhere(
+  { volume }: NodeSpec,
+  { guests }: Observation,
+  { id }: ObservedInstance,
+): string | null {
   const guest = guests.find(({ instance }) => instance === id)?.answer;
   if (guest?.kind !== 'answered' || guest.service === 'stopped' || guest.dataOn === volume) return null;
   return `its data is on ${guest.dataOn ?? 'an unknown volume'}, not on ${volume}`;

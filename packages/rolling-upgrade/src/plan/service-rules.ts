@@ -1,4 +1,4 @@
-import type { ServiceSeen } from '../model/observation.js';
+import type { ObservedService } from '../model/observation.js';
 import type { ServiceTraits } from './plan.js';
 
 /** Whether a version change is allowed, and if not, why. */
@@ -18,13 +18,13 @@ export type Ruling =
     };
 
 /** The input of a downgrade rule. */
-export interface WayBack {
+export interface DowngradeQuery {
   readonly from: string;
   readonly to: string;
   /** `mixed`: some members still run the old version. `upgraded`: all run the new one and may have written with it. */
   readonly spread: 'mixed' | 'upgraded';
-  /** The last observed `ServiceSeen.facts`. */
-  readonly facts?: ServiceSeen['facts'];
+  /** The last observed `ObservedService.facts`. */
+  readonly facts?: ObservedService['facts'];
 }
 
 /** A service's rules for upgrades and downgrades. They perform no I/O, so planning stays synchronous. */
@@ -32,9 +32,14 @@ export interface ServiceRules {
   readonly traits: ServiceTraits;
   /**
    * Whether a member may be upgraded directly from one version to another while the members in `unhealthy` are unhealthy. Equal versions
-   * must always be allowed, so that a node can be repaired before it is upgraded. `facts` are the last observed `ServiceSeen.facts`.
+   * must always be allowed, so that a node can be repaired before it is upgraded. `facts` are the last observed `ObservedService.facts`.
    */
-  versionPath(from: string, to: string, unhealthy: readonly string[], facts?: ServiceSeen['facts']): Ruling;
+  versionPath(
+    from: string,
+    to: string,
+    unhealthy: readonly string[],
+    facts?: ObservedService['facts'],
+  ): Ruling;
   /** Whether an older version can safely use the data directory (a downgrade). */
-  wayBack(situation: WayBack): Ruling;
+  wayBack(situation: DowngradeQuery): Ruling;
 }

@@ -1,7 +1,7 @@
 import { isDown } from '../model/down.js';
 import { answerOf, isHealthyVoter, leaderOf } from '../model/health.js';
 import { byId, byInstance, groupByNode } from '../model/index-of.js';
-import type { InstanceSeen, Observation, VolumeSeen } from '../model/observation.js';
+import type { ObservedInstance, Observation, ObservedVolume } from '../model/observation.js';
 import type { NodeSpec, Release } from '../model/release.js';
 import type { KnownRoot } from '../model/roots.js';
 import { type DataLoss, dataLossOf } from './data-loss.js';
@@ -11,8 +11,8 @@ import { rootOf, type RootState } from './root-volumes.js';
 export interface NodeState {
   readonly spec: NodeSpec;
   /** The node's current instance: the live one that has its data volume. */
-  readonly instance: InstanceSeen | null;
-  readonly surplus: readonly InstanceSeen[];
+  readonly instance: ObservedInstance | null;
+  readonly surplus: readonly ObservedInstance[];
   readonly health: 'healthy' | 'unhealthy' | 'absent';
   readonly role: 'leader' | 'follower' | 'unknown';
   readonly version: string | null;
@@ -72,11 +72,11 @@ function nodeState(
   };
 }
 
-function isSilent({ guests }: Observation, instance: InstanceSeen | null): boolean {
+function isSilent({ guests }: Observation, instance: ObservedInstance | null): boolean {
   return instance?.state === 'running' && byInstance(guests).get(instance.id)?.answer.kind !== 'answered';
 }
 
-function holderOf(volume: VolumeSeen | undefined): string | null {
+function holderOf(volume: ObservedVolume | undefined): string | null {
   return volume === undefined || volume.attachment.kind === 'free' ? null : volume.attachment.instance;
 }
 
@@ -90,7 +90,7 @@ function healthOf(
   return hasInstance || volume?.history === 'initialised' ? 'unhealthy' : 'absent';
 }
 
-function isAlive(instance: InstanceSeen): boolean {
+function isAlive(instance: ObservedInstance): boolean {
   return instance.state !== 'terminated' && instance.state !== 'shutting-down';
 }
 

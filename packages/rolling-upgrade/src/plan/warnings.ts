@@ -1,4 +1,4 @@
-import type { DiskSeen, InstanceSeen, Instant, Observation } from '../model/observation.js';
+import type { ObservedDisk, ObservedInstance, Instant, Observation } from '../model/observation.js';
 
 /** Warn below this share of free disk space, because a log or snapshot could fill the rest overnight. */
 const scarceShare = 0.1;
@@ -32,7 +32,7 @@ export function scarceDisks({ cloud, guests }: Pick<Observation, 'cloud' | 'gues
   });
 }
 
-function stateOf({ bytes, freeBytes }: DiskSeen): ScarceDisk['state'] | 'roomy' {
+function stateOf({ bytes, freeBytes }: ObservedDisk): ScarceDisk['state'] | 'roomy' {
   if (bytes <= 0 || freeBytes >= scarceShare * bytes) return 'roomy';
   return freeBytes < fullShare * bytes ? 'full' : 'scarce';
 }
@@ -64,7 +64,7 @@ export function credentialsWarnings(end: Instant | 'never', now: Instant): reado
  * Warns about an instance's stop and termination protection. Stop protection is listed first, because the strategy `replace` halts on it
  * first, while the node is still up.
  */
-function protectionWarnings({ id, node, protection, stopProtection }: InstanceSeen): readonly string[] {
+function protectionWarnings({ id, node, protection, stopProtection }: ObservedInstance): readonly string[] {
   const kinds = [
     ...(stopProtection === 'on' ? ['being stopped or terminated'] : []),
     ...(protection === 'on' ? ['termination'] : []),
@@ -75,7 +75,7 @@ function protectionWarnings({ id, node, protection, stopProtection }: InstanceSe
   );
 }
 
-function lossWarnings({ id, node, losses = [] }: InstanceSeen): readonly string[] {
+function lossWarnings({ id, node, losses = [] }: ObservedInstance): readonly string[] {
   return losses.map(
     ({ what, before, after, next }) =>
       `Once ${node} is replaced, ${what} of ${id} changes: ${before} → ${after}. ${next}`,

@@ -7,9 +7,9 @@ test('a run halts and names an alarm that is raised while it waits for a member'
   const plan = await scenario.mustPlan('upgrade', '2');
   const hands = scenario.hands();
   const { driver } = hands.ports;
-  const look = driver.look.bind(driver);
+  const observe = driver.look.bind(driver);
   driver.look = async (nodes) => {
-    const seen = await look(nodes);
+    const seen = await observe(nodes);
     if (!effects.has('start-service')) return seen;
     const members = seen.members.map((one) => ({ ...one, answer: { ...one.answer, healthy: false } }));
     return {

@@ -64,11 +64,11 @@ test('a check is cancelled at its deadline', async () => {
   expect(cluster.scenario.world.effects.size).toBe(0);
 });
 
-test.each(['safe-point', 'now'] as const)('an interrupt cancels a running check: %s', async (wish) => {
+test.each(['safe-point', 'now'] as const)('an interrupt cancels a running check: %s', async (stopRequest) => {
   const cluster = await checkedUpgrade([{ at: ['before-node'], answer: () => null }]);
-  expect(await cluster.run({ faults: { interruptAt: { touch: 8, wish } } })).toEqual({
+  expect(await cluster.run({ faults: { interruptAt: { touch: 8, wish: stopRequest } } })).toEqual({
     kind: 'interrupted',
-    at: wish,
+    at: stopRequest,
   });
   expect(cluster.executions).toMatchObject([{ state: 'cancelled' }]);
 });

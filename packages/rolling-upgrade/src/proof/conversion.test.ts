@@ -107,20 +107,20 @@ test('nodes that have the image already are not replaced: their data is converte
 
 // Safety rule: members with different data formats cannot form a cluster, so a run must never stop in that state.
 test('a stop or abort during a conversion waits for it to finish', async () => {
-  for (const wish of ['pause', 'abort', 'safe-point'] as const) {
+  for (const stopRequest of ['pause', 'abort', 'safe-point'] as const) {
     const scenario = scenarioHere();
     const hands = scenario.hands();
     const asked: Promise<unknown>[] = [];
     const end = await scenario.runOnce(await planned(scenario), hands, (event) => {
       if (event.kind !== 'recorded' || event.entry.fact.kind !== 'effect-intended') return;
       if (event.entry.fact.step !== 'convert-data') return;
-      if (wish === 'safe-point') hands.wish = wish;
-      else asked.push(scenario.ask(wish, 'enough'));
+      if (stopRequest === 'safe-point') hands.wish = stopRequest;
+      else asked.push(scenario.ask(stopRequest, 'enough'));
     });
     await Promise.all(asked);
-    expect([wish, end.kind]).toEqual([
-      wish,
-      { pause: 'paused', abort: 'finished', 'safe-point': 'interrupted' }[wish],
+    expect([stopRequest, end.kind]).toEqual([
+      stopRequest,
+      { pause: 'paused', abort: 'finished', 'safe-point': 'interrupted' }[stopRequest],
     ]);
     expect(await versions(scenario)).toEqual(['3', '3', '3']);
   }

@@ -9,9 +9,9 @@ function createRing(state: DataRepair['state'], isOwed: (scenario: Scenario) => 
   const scenario = new Scenario(ringOf(3));
   const hands = scenario.hands();
   const { driver } = hands.ports;
-  const look = driver.look.bind(driver);
+  const observe = driver.look.bind(driver);
   driver.look = async (nodes) => ({
-    ...(await look(nodes)),
+    ...(await observe(nodes)),
     dataRepairs: isOwed(scenario) ? [{ node: 'kv-2', state, because: 'it crashed' }] : [],
   });
   return { scenario, hands };

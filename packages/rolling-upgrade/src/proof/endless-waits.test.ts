@@ -24,7 +24,7 @@ function whenPassed(name: StepName, act: () => void): Listener {
 }
 
 /** A new cluster whose first node is running, and whose other nodes have not been launched. */
-async function halfFormed(wish: Hands['wish']) {
+async function halfFormed(stopRequest: Hands['wish']) {
   const scenario = new Scenario({ seed: 2, nodes: 3, running: 'nothing' });
   const plan = await scenario.mustPlan('create', '1');
   const hands = scenario.hands();
@@ -34,7 +34,7 @@ async function halfFormed(wish: Hands['wish']) {
     plan,
     hands,
     whenPassed('start-service', () => {
-      hands.wish = wish;
+      hands.wish = stopRequest;
       stoppedAt = scenario.world.time.now;
     }),
   );
@@ -153,11 +153,11 @@ test('the first Ctrl-C ends a run whose observations fail', async () => {
   const plan = await scenario.mustPlan('upgrade', '2');
   const hands = scenario.hands();
   hands.ports.eyes.cloud = () => Promise.reject(new Error('no network'));
-  let looks = 0;
+  let observationCount = 0;
   const end = await scenario.runOnce(plan, hands, ({ kind }) => {
-    if (kind === 'blind') looks += 1;
-    if (looks === 3) hands.wish = 'safe-point';
+    if (kind === 'blind') observationCount += 1;
+    if (observationCount === 3) hands.wish = 'safe-point';
   });
   expect(end).toEqual({ kind: 'interrupted', at: 'safe-point' });
-  expect(looks).toBe(3);
+  expect(observationCount).toBe(3);
 });

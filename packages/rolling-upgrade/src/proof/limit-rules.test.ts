@@ -97,10 +97,10 @@ describe('a run has limits', () => {
     const scenario = new Scenario({ seed: 2, nodes: 3 });
     const plan = await scenario.mustPlan('upgrade', '2');
     const hands = scenario.hands();
-    const look = hands.ports.driver.look.bind(hands.ports.driver);
+    const observe = hands.ports.driver.look.bind(hands.ports.driver);
     let lie: 'not yet' | 'now' | 'told' = 'not yet';
     hands.ports.driver.look = async (nodes) => {
-      const seen = await look(nodes);
+      const seen = await observe(nodes);
       if (lie !== 'now') return seen;
       lie = 'told';
       return { ...seen, guard: { kind: 'off', settings: { cleanup: 'stale' } } };

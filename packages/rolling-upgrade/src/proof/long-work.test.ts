@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { isOverdue } from '../decide/deadline.js';
 import { findWork } from '../decide/work.js';
 import { parseEntry } from '../journal/journal.js';
-import type { MemberAnswer, MemberSeen, MemberWork } from '../model/observation.js';
+import type { MemberAnswer, ObservedMember, MemberWork } from '../model/observation.js';
 import { defaultSettings } from '../model/settings.js';
 import { ask } from '../perform/request.js';
 import type { Plan } from '../plan/plan.js';
@@ -11,7 +11,7 @@ import { atStep } from '../test-support/at-step.js';
 
 /** How kv-1 behaves during the 200 s after its start, given the seconds since then. The deadline of `prove` is 30 s. */
 interface Behaviour {
-  readonly answer: (own: MemberAnswer, seconds: number) => MemberSeen['answer'];
+  readonly answer: (own: MemberAnswer, seconds: number) => ObservedMember['answer'];
   readonly work?: (seconds: number) => MemberWork;
   readonly usedMiB?: (seconds: number) => number;
 }

@@ -4,20 +4,20 @@ import type { StepName } from '../model/step-name.js';
 import type { Plan } from '../plan/plan.js';
 import { type AtStep, atStep, longWatched, says, silence, type Writable } from '../test-support/at-step.js';
 
-type Seen = Writable<Observation>;
-type Answer = Extract<Seen['guests'][number]['answer'], { kind: 'answered' }>;
+type EditableObservation = Writable<Observation>;
+type Answer = Extract<EditableObservation['guests'][number]['answer'], { kind: 'answered' }>;
 
 function at(step: StepName): Promise<AtStep> {
   return atStep(step, { strategy: 'replace-root-volume' });
 }
 
 /** Changes the status that the first node's instance reports. */
-function guest(seen: Seen, change: (answer: Answer) => void): void {
+function guest(seen: EditableObservation, change: (answer: Answer) => void): void {
   for (const { instance, answer } of seen.guests)
     if (instance === 'i-001' && answer.kind === 'answered') change(answer);
 }
 
-function rootsIn(seen: Seen): NonNullable<Seen['cloud']['roots']> {
+function rootsIn(seen: EditableObservation): NonNullable<EditableObservation['cloud']['roots']> {
   if (seen.cloud.roots === undefined) throw new Error('root volumes were looked at');
   return seen.cloud.roots;
 }
@@ -31,13 +31,14 @@ describe('before the service of a node is stopped in place', () => {
 
   test('the stop of an unhealthy, unreachable node is skipped only if the cluster can spare it', async () => {
     const here = await at('take-down');
-    const silent = (others: (seen: Seen) => void) => (seen: Seen, plan: Writable<Plan>) => {
-      for (const move of plan.moves) if (move.node === 'kv-1') move.place = 'unhealthy';
-      for (const one of seen.guests)
-        if (one.instance === 'i-001') one.answer = { kind: 'silent', because: 'no SSH banner' };
-      silence(seen, 'kv-1');
-      others(seen);
-    };
+    const silent =
+      (others: (seen: EditableObservation) => void) => (seen: EditableObservation, plan: Writable<Plan>) => {
+        for (const move of plan.moves) if (move.node === 'kv-1') move.place = 'unhealthy';
+        for (const one of seen.guests)
+          if (one.instance === 'i-001') one.answer = { kind: 'silent', because: 'no SSH banner' };
+        silence(seen, 'kv-1');
+        others(seen);
+      };
     expect(here.decide(silent(() => undefined))).toMatchObject({ kind: 'pass', step: 'take-down' });
     expect(here.decide(silent((seen) => silence(seen, 'kv-2'))).kind).toBe('wait');
   });
@@ -103,13 +104,15 @@ describe('before a node counts as healthy', () => {
     const here = await at('prove');
     const watch = longWatched('kv-1', here);
     expect(here.decide(undefined, watch).kind).toBe('pass');
-    const onRoot = (seen: Seen): void => guest(seen, (answer) => (answer.dataOn = 'vol-root-1'));
+    const onRoot = (seen: EditableObservation): void =>
+      guest(seen, (answer) => (answer.dataOn = 'vol-root-1'));
     expect(here.decide(onRoot, watch).kind).toBe('wait');
   });
 
   test('it must be the same member, and not an empty one under its name', async () => {
     const here = await at('prove');
-    const empty = (seen: Seen): void => says(seen, 'kv-1', (answer) => (answer.member = 'member-of-nothing'));
+    const empty = (seen: EditableObservation): void =>
+      says(seen, 'kv-1', (answer) => (answer.member = 'member-of-nothing'));
     expect(here.decide(empty, longWatched('kv-1', here))).toMatchObject({
       kind: 'halt',
       halt: { because: 'its member ID changed from member-of-vol-1 to member-of-nothing' },
@@ -127,13 +130,14 @@ describe('before the old root volume is removed', () => {
 
   test('its snapshot must be complete', async () => {
     const here = await at('retire-old');
-    const pending = (seen: Seen): void => rootsIn(seen).snapshots.forEach((one) => (one.state = 'pending'));
+    const pending = (seen: EditableObservation): void =>
+      rootsIn(seen).snapshots.forEach((one) => (one.state = 'pending'));
     expect(here.decide(pending).kind).toBe('wait');
   });
 
   test('it must not be attached elsewhere', async () => {
     const here = await at('retire-old');
-    const borrowed = (seen: Seen): void =>
+    const borrowed = (seen: EditableObservation): void =>
       rootsIn(seen).volumes.forEach((one) => (one.attachment = { kind: 'attached', instance: 'i-009' }));
     expect(here.decide(borrowed)).toMatchObject({ kind: 'pass' });
   });

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { applyMemberMs } from '../decide/raise-member-timeout.js';
 import { replay } from '../journal/advance.js';
 import { nothingYet } from '../journal/progress.js';
-import type { MemberSeen } from '../model/observation.js';
+import type { ObservedMember } from '../model/observation.js';
 import type { Ports } from '../perform/ports.js';
 import { ask } from '../perform/request.js';
 import { Scenario } from '../simulator/scenario.js';
@@ -17,7 +17,7 @@ async function createSlowly(operate: (scenario: Scenario) => Promise<unknown>) {
   const hands = scenario.hands();
   const { driver } = hands.ports;
   const state = { memberMs: 2_000, timeouts: 0, operatedAt: 0 };
-  const look: typeof driver.look = async (nodes) => {
+  const observe: typeof driver.look = async (nodes) => {
     const seen = await driver.look(nodes);
     if (seen.members.some(({ answer }) => answer.kind === 'silent')) return seen;
     time.pass(Math.min(state.memberMs, 6_000));
@@ -28,11 +28,11 @@ async function createSlowly(operate: (scenario: Scenario) => Promise<unknown>) {
       state.operatedAt = time.now;
     }
     const answer = { kind: 'silent', because: 'no answer within 2000 ms' } as const;
-    return { ...seen, members: seen.members.map((one): MemberSeen => ({ ...one, answer })) };
+    return { ...seen, members: seen.members.map((one): ObservedMember => ({ ...one, answer })) };
   };
   const ports: Ports = {
     ...hands.ports,
-    driver: { ...driver, look },
+    driver: { ...driver, look: observe },
     setMemberMs: (ms) => void (state.memberMs = ms),
   };
   const end = await scenario.runOnce(plan, Object.assign(hands, { ports }));
@@ -52,11 +52,11 @@ test('a higher memberMs lets a run act on observations that take that long', asy
   const plan = await scenario.mustPlan('upgrade', '2');
   const hands = scenario.hands();
   const { driver } = hands.ports;
-  const look: typeof driver.look = (nodes) => {
+  const observe: typeof driver.look = (nodes) => {
     scenario.world.time.pass(6_000);
     return driver.look(nodes);
   };
-  const ports = { ...hands.ports, driver: { ...driver, look } };
+  const ports = { ...hands.ports, driver: { ...driver, look: observe } };
   const end = await scenario.runOnce(plan, Object.assign(hands, { ports }), (event) => {
     if (event.kind === 'recorded' && event.entry.fact.kind === 'runner-attached') void raise(scenario, 8_000);
   });

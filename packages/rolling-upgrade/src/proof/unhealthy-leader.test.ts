@@ -5,11 +5,11 @@ test('an unhealthy leader is replaced first, as its plan says', async () => {
   const scenario = new Scenario({ seed: 3, nodes: 3 });
   const { world } = scenario;
   const { service } = world;
-  const look = service.look.bind(service);
+  const observe = service.look.bind(service);
   const isOld = () =>
     !world.cloud.look([]).instances.some((one) => one.node === 'kv-3' && one.image === 'ami-2');
   service.look = (nodes) => {
-    const seen = look(nodes);
+    const seen = observe(nodes);
     const members = seen.members.map((member) =>
       member.node === 'kv-3' && member.answer.kind === 'answered' && isOld()
         ? { ...member, answer: { ...member.answer, healthy: false } }

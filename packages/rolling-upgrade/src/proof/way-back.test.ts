@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { decide } from '../decide/decide.js';
 import type { Fact } from '../journal/fact.js';
-import type { GuestSeen, Observation } from '../model/observation.js';
+import type { ObservedGuest, Observation } from '../model/observation.js';
 import type { StepName } from '../model/step-name.js';
 import { aftermath, type Ended, Scenario, simRules } from '../simulator/index.js';
 import { atStep, longWatched, silence, type Writable } from '../test-support/at-step.js';
@@ -41,7 +41,7 @@ async function factsOf({ world }: Scenario): Promise<readonly Fact[]> {
   return (await world.journal.read(0)).map(({ fact }) => fact);
 }
 
-function guestsSay(change: Partial<Extract<GuestSeen['answer'], { kind: 'answered' }>>) {
+function guestsSay(change: Partial<Extract<ObservedGuest['answer'], { kind: 'answered' }>>) {
   return (seen: Writable<Observation>): void => {
     for (const { answer } of seen.guests) Object.assign(answer, change);
   };
@@ -211,7 +211,7 @@ describe('an abort', () => {
       progress: aborting,
       observation: seen,
       watch: {},
-      wish: 'none',
+      stopRequest: 'none',
     } as const;
     expect(decide(input).decision).toMatchObject({ kind: 'wait', waits: [{ step: 'replace-root' }] });
   });

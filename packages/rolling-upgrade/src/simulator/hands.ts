@@ -41,7 +41,7 @@ export class Hands {
 
   #build(rules: ServiceRules): Ports {
     const world = this.#world;
-    const effect = (what: Effect, call: Call): Promise<Outcome> => this.#effect(what, call);
+    const effect = (what: Effect, call: Call): Promise<Outcome> => this.#performEffect(what, call);
     return {
       machines: { launch: effect, stop: effect, terminate: effect },
       belongings: { detach: effect, attach: effect, snapshot: effect, moveAddress: effect },
@@ -97,7 +97,7 @@ export class Hands {
     return here === 'after' ? this.#end() : result;
   }
 
-  async #effect(effect: Effect, call: Call): Promise<Outcome> {
+  async #performEffect(effect: Effect, call: Call): Promise<Outcome> {
     if (this.#freezes('before-call')) await this.#turns.take(Infinity);
     this.#effects += 1;
     // Like every real adapter, do not send a call after the lease has expired.

@@ -1,4 +1,4 @@
-import type { InstanceSeen, VolumeSeen, VolumeSnapshotSeen } from '../model/observation.js';
+import type { ObservedInstance, ObservedVolume, ObservedVolumeSnapshot } from '../model/observation.js';
 
 /** A simulated root volume: its image, and the files that exist only on this node. */
 export interface Root {
@@ -20,7 +20,7 @@ export interface Machine {
   root: Root | null;
   readonly templateVersion: number;
   readonly token: string;
-  state: InstanceSeen['state'];
+  state: ObservedInstance['state'];
   service: 'running' | 'stopped';
   mode: 'form' | 'rejoin';
   /** The mounted data volume, if any. */
@@ -39,16 +39,16 @@ export interface Machine {
 export interface Disk {
   readonly id: string;
   readonly zone: string;
-  attachment: VolumeSeen['attachment'];
-  history: VolumeSeen['history'];
+  attachment: ObservedVolume['attachment'];
+  history: ObservedVolume['history'];
   identity: { readonly cluster: string; readonly node: string } | null;
   /** The index of the last Raft entry on the volume. */
   applied: number;
   /** The values of the volume's tags, other than `history`. */
-  marks?: Pick<VolumeSeen, 'founding' | 'restored' | 'version'>;
+  marks?: Pick<ObservedVolume, 'founding' | 'restored' | 'version'>;
   /** `empty`: the member's files are gone. `stale`: they lack writes that the member has acknowledged. */
   damage?: 'empty' | 'stale' | undefined;
 }
 
 /** A snapshot of a disk. */
-export type DiskSnapshot = VolumeSnapshotSeen;
+export type DiskSnapshot = ObservedVolumeSnapshot;

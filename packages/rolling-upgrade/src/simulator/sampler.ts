@@ -86,7 +86,7 @@ export class Sampler {
       else if (!this.#awaySince.has(node)) this.#awaySince.set(node, this.#time.now);
     }
     for (const node of this.#ours) if (this.#service.isUp(node)) this.#ours.delete(node);
-    this.#noTwoWriters();
+    this.#checkSingleWriter();
     if (this.#ring === null) this.#checkQuorum(voters, up);
   }
 
@@ -98,7 +98,7 @@ export class Sampler {
       this.#blame(`only ${String(up.length)} voters up, ${String(needed)} needed`);
   }
 
-  #noTwoWriters(): void {
+  #checkSingleWriter(): void {
     const writers = new Map<string, string>();
     for (const machine of this.#cloud.machines.values()) {
       if (machine.mounted === null) continue;

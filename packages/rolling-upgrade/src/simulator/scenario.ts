@@ -4,7 +4,7 @@ import { guardLeft } from '../journal/guard-left.js';
 import { knownRoots } from '../journal/known-roots.js';
 import { nothingYet } from '../journal/progress.js';
 import { run } from '../perform/run.js';
-import { ask, type Ask, type Asked } from '../perform/request.js';
+import { ask, type Ask, type RequestOutcome } from '../perform/request.js';
 import { gather } from '../perform/gather.js';
 import type { RunEnd } from '../perform/events.js';
 import type { Observation } from '../model/observation.js';
@@ -147,7 +147,7 @@ export class Scenario {
     return end;
   }
 
-  ask(kind: Ask['kind'], because: string): Promise<Asked> {
+  ask(kind: Ask['kind'], because: string): Promise<RequestOutcome> {
     return ask(this.hands().ports, { kind, because, by: 'operator' });
   }
 }

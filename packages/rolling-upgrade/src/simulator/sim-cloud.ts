@@ -1,14 +1,14 @@
-import type { CloudSeen, GuestSeen, InstanceSeen, VolumeSeen } from '../model/observation.js';
+import type { ObservedCloud, ObservedGuest, ObservedInstance, ObservedVolume } from '../model/observation.js';
 import { done, type Outcome } from '../perform/outcome.js';
 import type { Call } from '../perform/call.js';
 import type { EffectOf } from '../perform/ports.js';
 import type { Disk, DiskSnapshot, Machine } from './machine.js';
 import type { Prng } from './prng.js';
 import type { Profile } from './profile.js';
-import { SeenTable } from './seen.js';
+import { EventualTable } from './eventual-table.js';
 import type { Timeline } from './timeline.js';
 
-type GuestAnswer = Extract<GuestSeen['answer'], { readonly kind: 'answered' }>;
+type GuestAnswer = Extract<ObservedGuest['answer'], { readonly kind: 'answered' }>;
 
 /** The dependencies of a simulated cloud. */
 export interface CloudParts {
@@ -31,9 +31,9 @@ export class SimCloud {
   /** How many of the next instances terminate right after their launch. */
   stillborn = 0;
   readonly #parts: CloudParts;
-  readonly #instancesSeen: SeenTable<InstanceSeen>;
-  readonly #volumesSeen: SeenTable<VolumeSeen>;
-  readonly #snapshotsSeen: SeenTable<DiskSnapshot>;
+  readonly #visibleInstances: EventualTable<ObservedInstance>;
+  readonly #visibleVolumes: EventualTable<ObservedVolume>;
+  readonly #visibleSnapshots: EventualTable<DiskSnapshot>;
   readonly #byToken = new Map<string, Machine>();
   readonly #snapshotsByToken = new Map<string, DiskSnapshot>();
   readonly #holder = new Map<string, Machine>();
@@ -41,9 +41,9 @@ export class SimCloud {
   constructor(parts: CloudParts) {
     this.#parts = parts;
     const { staleMs } = parts.profile;
-    this.#instancesSeen = new SeenTable(staleMs);
-    this.#volumesSeen = new SeenTable(staleMs);
-    this.#snapshotsSeen = new SeenTable(staleMs);
+    this.#visibleInstances = new EventualTable(staleMs);
+    this.#visibleVolumes = new EventualTable(staleMs);
+    this.#visibleSnapshots = new EventualTable(staleMs);
   }
 
   addDisk(disk: Disk): void {
@@ -53,7 +53,7 @@ export class SimCloud {
 
   deleteDisk(id: string): void {
     this.disks.delete(id);
-    this.#volumesSeen.write(id, null, this.#parts.time.now);
+    this.#visibleVolumes.write(id, null, this.#parts.time.now);
   }
 
   launch(effect: EffectOf<'launch'>, call: Pick<Call, 'token'>): Outcome {
@@ -87,7 +87,7 @@ export class SimCloud {
     this.show(machine);
     const dies = this.stillborn > 0;
     if (dies) this.stillborn -= 1;
-    this.#later(
+    this.#schedule(
       this.#parts.profile.bootMs,
       () => machine.state === 'pending' && this.#set(machine, dies ? 'terminated' : 'running'),
     );
@@ -99,8 +99,8 @@ export class SimCloud {
     if (machine === undefined) return { kind: 'again', because: 'InvalidInstanceID.NotFound' };
     if (machine.state !== 'running') return done();
     this.#set(machine, 'stopping');
-    this.#later(this.#parts.profile.stopMs, () => {
-      if (machine.state === 'stopping') this.#down(machine, 'stopped');
+    this.#schedule(this.#parts.profile.stopMs, () => {
+      if (machine.state === 'stopping') this.#shutDown(machine, 'stopped');
     });
     return done();
   }
@@ -116,8 +116,8 @@ export class SimCloud {
   /** Terminates an instance. It can write until it is gone; then its addresses are released, and its volumes detached or deleted. */
   end(machine: Machine): void {
     this.#set(machine, 'shutting-down');
-    this.#later(this.#parts.profile.stopMs, () => {
-      this.#down(machine, 'terminated');
+    this.#schedule(this.#parts.profile.stopMs, () => {
+      this.#shutDown(machine, 'terminated');
       machine.addresses.clear();
       for (const disk of this.disks.values()) {
         if (disk.attachment.kind === 'free' || disk.attachment.instance !== machine.id) continue;
@@ -127,7 +127,7 @@ export class SimCloud {
     });
   }
 
-  #down(machine: Machine, state: 'stopped' | 'terminated'): void {
+  #shutDown(machine: Machine, state: 'stopped' | 'terminated'): void {
     machine.service = 'stopped';
     machine.mounted = null;
     this.#set(machine, state);
@@ -141,7 +141,7 @@ export class SimCloud {
     // As on EC2, detaching a mounted volume succeeds, but the volume stays busy.
     if (machine?.mounted === volume) return done();
     this.#attach(disk, { kind: 'detaching', instance });
-    this.#later(
+    this.#schedule(
       this.#parts.profile.attachMs,
       () => disk.attachment.kind === 'detaching' && this.#attach(disk, { kind: 'free' }),
     );
@@ -159,7 +159,7 @@ export class SimCloud {
     if (machine.state !== 'running' && machine.state !== 'stopped')
       return { kind: 'again', because: 'IncorrectState' };
     this.#attach(disk, { kind: 'attaching', instance });
-    this.#later(
+    this.#schedule(
       this.#parts.profile.attachMs,
       () => disk.attachment.kind === 'attaching' && this.#attach(disk, { kind: 'attached', instance }),
     );
@@ -173,7 +173,7 @@ export class SimCloud {
     const snapshot: DiskSnapshot = { id, volume, plan, state: 'pending' };
     this.snapshots.push(snapshot);
     this.#snapshotsByToken.set(token, snapshot);
-    this.#snapshotsSeen.write(id, snapshot, this.#parts.time.now);
+    this.#visibleSnapshots.write(id, snapshot, this.#parts.time.now);
     return done({ snapshot: id });
   }
 
@@ -184,7 +184,7 @@ export class SimCloud {
     if (before === machine) return done();
     before?.addresses.delete(address);
     this.#holder.set(address, machine);
-    this.#later(
+    this.#schedule(
       this.#parts.profile.addressMs,
       () => this.#holder.get(address) === machine && machine.addresses.add(address),
     );
@@ -192,19 +192,19 @@ export class SimCloud {
   }
 
   /** Returns only the requested resources, possibly stale. */
-  look(volumes: readonly string[], nodes?: readonly string[]): CloudSeen {
+  look(volumes: readonly string[], nodes?: readonly string[]): ObservedCloud {
     const { time, random } = this.#parts;
     const wanted = new Set(volumes);
-    const instances = this.#instancesSeen.read(time.now, random);
+    const instances = this.#visibleInstances.read(time.now, random);
     return {
       instances: nodes === undefined ? instances : instances.filter(({ node }) => nodes.includes(node)),
-      volumes: this.#volumesSeen.read(time.now, random).filter((one) => wanted.has(one.id)),
-      snapshots: this.#snapshotsSeen.read(time.now, random).filter((one) => wanted.has(one.volume)),
+      volumes: this.#visibleVolumes.read(time.now, random).filter((one) => wanted.has(one.id)),
+      snapshots: this.#visibleSnapshots.read(time.now, random).filter((one) => wanted.has(one.volume)),
       credentialsEnd: 'never',
     };
   }
 
-  guest(id: string): GuestSeen {
+  guest(id: string): ObservedGuest {
     const at = this.#parts.time.now;
     const machine = this.machines.get(id);
     if (machine?.state !== 'running' || machine.lost || machine.booting)
@@ -240,7 +240,7 @@ export class SimCloud {
   /** Publishes an instance's change to the eventually consistent listing. */
   show(machine: Machine): void {
     const { id, node, image, templateVersion, zone, state, deletes } = machine;
-    const row: InstanceSeen = {
+    const row: ObservedInstance = {
       id,
       node,
       image,
@@ -249,12 +249,12 @@ export class SimCloud {
       state,
       deletesOnTermination: deletes,
     };
-    this.#instancesSeen.write(id, row, this.#parts.time.now);
+    this.#visibleInstances.write(id, row, this.#parts.time.now);
   }
 
   /** Publishes a volume's change to the eventually consistent listing. */
   #show({ id, zone, attachment, history, marks }: Disk): void {
-    this.#volumesSeen.write(id, { id, zone, attachment, history, ...marks }, this.#parts.time.now);
+    this.#visibleVolumes.write(id, { id, zone, attachment, history, ...marks }, this.#parts.time.now);
   }
 
   initialise(disk: Disk, identity: NonNullable<Disk['identity']>): void {
@@ -273,7 +273,7 @@ export class SimCloud {
     this.show(machine);
   }
 
-  #later(ms: number, run: () => unknown): void {
+  #schedule(ms: number, run: () => unknown): void {
     this.#parts.time.in(ms * (0.75 + 0.5 * this.#parts.random()), () => {
       run();
     });

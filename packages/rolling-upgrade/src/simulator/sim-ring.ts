@@ -1,4 +1,4 @@
-import type { MemberSeen, ReplicaGroup, ServiceSeen } from '../model/observation.js';
+import type { ObservedMember, ReplicaGroup, ObservedService } from '../model/observation.js';
 import { quorumOf } from '../model/quorum.js';
 import type { NodeSpec } from '../model/release.js';
 import { done, type Outcome } from '../perform/outcome.js';
@@ -65,7 +65,7 @@ export class SimRing {
     this.#sentinels.delete(node);
   }
 
-  look(nodes: readonly string[]): ServiceSeen {
+  look(nodes: readonly string[]): ObservedService {
     const serving = this.#names.filter((name) => this.serves(name));
     const sick = this.#sickNodes();
     const members = this.#service.look(nodes).members.map((seen) => this.#report(seen, serving, sick));
@@ -79,10 +79,10 @@ export class SimRing {
   }
 
   #report(
-    { node, at, answer }: MemberSeen,
+    { node, at, answer }: ObservedMember,
     serving: readonly string[],
     sick: ReadonlySet<string>,
-  ): MemberSeen {
+  ): ObservedMember {
     if (answer.kind === 'silent') return { node, at, answer };
     const { version, voters, member = '' } = answer;
     const unseen = this.blindSpots.get(node);

@@ -1,10 +1,10 @@
-import type { VolumeSnapshotSeen } from '../model/observation.js';
-import type { RootsAsked, RootsSeen, RootTaskSeen } from '../model/roots.js';
+import type { ObservedVolumeSnapshot } from '../model/observation.js';
+import type { RootsQuery, ObservedRoots, ObservedRootTask } from '../model/roots.js';
 import type { Call } from '../perform/call.js';
 import { done, type Outcome } from '../perform/outcome.js';
 import type { EffectOf } from '../perform/ports.js';
 import type { Machine, Root } from './machine.js';
-import { SeenTable } from './seen.js';
+import { EventualTable } from './eventual-table.js';
 import type { CloudParts, SimCloud } from './sim-cloud.js';
 
 /** How a root volume replacement task fails. With `mute`, the task succeeds but the instance never responds. */
@@ -13,7 +13,7 @@ export type TaskEnd = 'failed' | 'failed-detached' | 'mute';
 interface RootSnapshot {
   readonly content: Pick<Root, 'image' | 'files'>;
   readonly token: string;
-  row: VolumeSnapshotSeen;
+  row: ObservedVolumeSnapshot;
 }
 
 /** Callbacks for the reboot of an instance during a root volume replacement. */
@@ -31,7 +31,7 @@ export class SimRoots {
   /** How long a snapshot stays pending (ms); null: as long as a boot takes. */
   snapshotMs: number | null = null;
   /** The root volume replacement tasks that were started, by idempotency token. */
-  readonly tasks: Map<string, RootTaskSeen> = new Map<string, RootTaskSeen>();
+  readonly tasks: Map<string, ObservedRootTask> = new Map<string, ObservedRootTask>();
   /** The image of each started task's new root volume. */
   readonly madeOf: string[] = [];
   /** The replaced root volumes that have not been deleted. */
@@ -40,30 +40,30 @@ export class SimRoots {
   readonly #cloud: SimCloud;
   readonly #parts: CloudParts;
   readonly #reboots: Reboots;
-  readonly #tasksSeen: SeenTable<RootTaskSeen>;
+  readonly #visibleTasks: EventualTable<ObservedRootTask>;
   #made = 0;
 
   constructor(cloud: SimCloud, parts: CloudParts, reboots: Reboots) {
     this.#cloud = cloud;
     this.#parts = parts;
     this.#reboots = reboots;
-    this.#tasksSeen = new SeenTable(parts.profile.staleMs);
+    this.#visibleTasks = new EventualTable(parts.profile.staleMs);
   }
 
-  look({ instances, volumes, snapshots, tasks }: RootsAsked): RootsSeen {
+  look({ instances, volumes, snapshots, tasks }: RootsQuery): ObservedRoots {
     const { time, random } = this.#parts;
     const machines = [...this.#cloud.machines.values()];
     return {
       attached: machines
         .filter(({ id }) => instances.includes(id))
         .map(({ id, root }) => ({ instance: id, volume: root?.id ?? null })),
-      volumes: volumes.flatMap((id): RootsSeen['volumes'] => {
+      volumes: volumes.flatMap((id): ObservedRoots['volumes'] => {
         const holder = machines.find(({ root }) => root?.id === id);
         if (holder !== undefined) return [{ id, attachment: { kind: 'attached', instance: holder.id } }];
         return this.free.has(id) ? [{ id, attachment: { kind: 'free' } }] : [];
       }),
       snapshots: snapshots.flatMap((id) => this.#snapshots.get(id)?.row ?? []),
-      tasks: this.#tasksSeen.read(time.now, random).filter(({ id }) => tasks.includes(id)),
+      tasks: this.#visibleTasks.read(time.now, random).filter(({ id }) => tasks.includes(id)),
     };
   }
 
@@ -78,7 +78,10 @@ export class SimRoots {
     this.#snapshots.set(id, taken);
     const state = this.badSnapshots > 0 ? 'error' : 'completed';
     this.badSnapshots = Math.max(0, this.badSnapshots - 1);
-    this.#later(this.snapshotMs ?? this.#parts.profile.bootMs, () => (taken.row = { ...taken.row, state }));
+    this.#schedule(
+      this.snapshotMs ?? this.#parts.profile.bootMs,
+      () => (taken.row = { ...taken.row, state }),
+    );
     return done({ snapshot: id });
   }
 
@@ -92,16 +95,16 @@ export class SimRoots {
     const id = `task-${String(this.tasks.size + 1)}`;
     const end = this.ends.shift();
     this.madeOf.push(content.image);
-    const tell = (state: RootTaskSeen['state']): void => {
+    const tell = (state: ObservedRootTask['state']): void => {
       const task = { id, instance: machine.id, state };
       this.tasks.set(token, task);
-      this.#tasksSeen.write(id, task, this.#parts.time.now);
+      this.#visibleTasks.write(id, task, this.#parts.time.now);
     };
     tell('pending');
-    this.#later(this.#parts.profile.attachMs, () => {
+    this.#schedule(this.#parts.profile.attachMs, () => {
       tell('in-progress');
       this.#reboots.down(machine);
-      this.#later(this.#parts.profile.attachMs, () => {
+      this.#schedule(this.#parts.profile.attachMs, () => {
         this.#attach(machine, end, effect, content);
         tell(end === undefined || end === 'mute' ? 'succeeded' : end);
       });
@@ -134,7 +137,7 @@ export class SimRoots {
       this.#cloud.show(machine);
     }
     if (machine.root === null || end === 'mute') return;
-    this.#later(this.#parts.profile.bootMs, () => {
+    this.#schedule(this.#parts.profile.bootMs, () => {
       this.#reboots.up(machine);
     });
   }
@@ -151,7 +154,7 @@ export class SimRoots {
     return attached.find((root) => root?.id === volume) ?? this.free.get(volume);
   }
 
-  #later(ms: number, run: () => void): void {
+  #schedule(ms: number, run: () => void): void {
     this.#parts.time.in(ms * (0.75 + 0.5 * this.#parts.random()), run);
   }
 }

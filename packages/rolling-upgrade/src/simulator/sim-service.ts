@@ -1,4 +1,4 @@
-import type { GuardSeen, MemberSeen, ServiceSeen } from '../model/observation.js';
+import type { ObservedGuard, ObservedMember, ObservedService } from '../model/observation.js';
 import type { UnsafeSetting } from '../model/unsafe-setting.js';
 import { quorumOf } from '../model/quorum.js';
 import type { NodeSpec } from '../model/release.js';
@@ -134,20 +134,20 @@ export class SimService {
     return done();
   }
 
-  look(nodes: readonly string[]): ServiceSeen {
+  look(nodes: readonly string[]): ObservedService {
     return {
       members: nodes.map((node) => this.#report(node)),
-      guard: this.#guardSeen(),
+      guard: this.#observeGuard(),
       unsafe: this.unsafe,
     };
   }
 
-  #guardSeen(): GuardSeen {
+  #observeGuard(): ObservedGuard {
     if (this.upVoters().length === 0) return { kind: 'unread' };
     return { kind: this.guard['cleanup'] === 'false' ? 'on' : 'off', settings: { ...this.guard } };
   }
 
-  #report(node: string): MemberSeen {
+  #report(node: string): ObservedMember {
     const at = this.#parts.time.now;
     const wrong = this.wrongWays.get(node);
     const member = wrong === undefined ? this.#members.get(node) : undefined;

@@ -18,9 +18,9 @@ export class Transcript {
   }
 
   hear(event: RunEvent): void {
-    if (event.kind === 'recorded') this.#recorded(event.entry);
+    if (event.kind === 'recorded') this.#writeEntry(event.entry);
     if (event.kind === 'answered' && event.outcome.kind !== 'done') {
-      this.#line(event.at, event.subject, `${event.effect.kind}: ${event.outcome.because}, tried again`);
+      this.#writeLine(event.at, event.subject, `${event.effect.kind}: ${event.outcome.because}, tried again`);
     }
     if (event.kind !== 'waiting') return;
     // Only waits for other members are printed, once each, to keep the transcript short.
@@ -28,16 +28,16 @@ export class Transcript {
       on.filter((one) => one.on === 'others-whole').map((one) => ({ subject, says: one.says })),
     );
     if (first !== undefined && first.says !== this.#waited)
-      this.#line(event.at, first.subject, `waits: ${first.says}`);
+      this.#writeLine(event.at, first.subject, `waits: ${first.says}`);
     this.#waited = first?.says ?? '';
   }
 
-  #recorded({ at, by, fact }: Entry): void {
+  #writeEntry({ at, by, fact }: Entry): void {
     const told = tell(fact, by);
-    if (told !== null) this.#line(at, 'subject' in fact ? fact.subject : '', told);
+    if (told !== null) this.#writeLine(at, 'subject' in fact ? fact.subject : '', told);
   }
 
-  #line(at: number, subject: string, what: string): void {
+  #writeLine(at: number, subject: string, what: string): void {
     this.#began ??= at;
     const seconds = ((at - this.#began) / 1_000).toFixed(1).padStart(6);
     this.#lines.push(`${seconds} s  ${subject.replace('cluster.', '').padEnd(8)}  ${what}`);

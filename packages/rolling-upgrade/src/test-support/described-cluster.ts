@@ -83,9 +83,9 @@ export function createCluster(
     return done();
   };
   const source = world.ring ?? world.service;
-  const look = source.look.bind(source);
+  const observe = source.look.bind(source);
   source.look = (names) => {
-    const seen = look(names);
+    const seen = observe(names);
     const members = seen.members.map((one) => {
       const more = cluster.report(one.node);
       if (more === 'silent') return { ...one, answer: { kind: 'silent' as const, because: 'timeout' } };

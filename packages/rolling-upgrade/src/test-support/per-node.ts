@@ -51,12 +51,12 @@ async function decisionsPerSecond(scenario: Scenario, windowMs: number): Promise
   const from = performance.now();
   let count = 0;
   for (; performance.now() - from < windowMs; count += 1)
-    decide({ plan, progress, observation: newLook(observation), watch: {}, wish: 'none' });
+    decide({ plan, progress, observation: copyObservation(observation), watch: {}, stopRequest: 'none' });
   return Math.round((count * 1_000) / windowMs);
 }
 
 /** Copies an observation's arrays, so that indexes cached per observation are rebuilt each time. */
-function newLook({ at, cloud, guests, service }: Observation): Observation {
+function copyObservation({ at, cloud, guests, service }: Observation): Observation {
   return {
     at,
     cloud: { ...cloud, instances: [...cloud.instances], volumes: [...cloud.volumes] },

@@ -19,7 +19,7 @@ export function serviceFolders(name: string): readonly [string, string] {
 }
 
 /** All files of a new service. Tool configuration comes from existing projects under `root`, so that it cannot drift. */
-export async function serviceFiles(name: string, root: string): Promise<readonly NewFile[]> {
+export async function generateServiceFiles(name: string, root: string): Promise<readonly NewFile[]> {
   const [probe, image] = serviceFolders(name);
   const copy = (from: string, to: string, files: readonly string[]): Promise<NewFile>[] =>
     files.map(async (file) => ({

@@ -1,12 +1,12 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { generatedModules } from '../../catalogue/generate.js';
-import { scratchWorkspace, type ScratchWorkspace } from '../../workspace/scratch.js';
+import { createScratchWorkspace, type ScratchWorkspace } from '../../workspace/scratch.js';
 
 const [probe, image] = ['packages/redis-probe', 'images/redis'];
 
 let scratch: ScratchWorkspace;
 beforeAll(async () => {
-  scratch = await scratchWorkspace({ built: true });
+  scratch = await createScratchWorkspace({ built: true });
 });
 afterAll(() => scratch[Symbol.asyncDispose]());
 

@@ -179,7 +179,7 @@ export const adoptionInvariants: readonly DataInvariant[] = [
       {
         rule: 'adopt runs the additional checks',
         file: operator.adopt,
-        find: 'await furtherFindings(account, survey, request.state);',
+        find: 'await collectFurtherFindings(account, survey, request.state);',
         put: '[];',
         test: [operator.adoptTest, 'instances of another adopted cluster'],
       },

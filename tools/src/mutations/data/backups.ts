@@ -131,7 +131,7 @@ export const backupInvariants: readonly DataInvariant[] = [
       without(
         'a volume outlives its failed snapshot',
         'discard-volumes.ts',
-        ['for (const snapshot of snapshots) await completedSnapshot(leased, snapshot);'],
+        ['for (const snapshot of snapshots) await waitForSnapshot(leased, snapshot);'],
         'left-over volumes',
       ),
       without(

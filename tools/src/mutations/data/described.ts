@@ -179,8 +179,8 @@ export const describedInvariants: readonly DataInvariant[] = [
       {
         rule: 'safeToStop is checked before data is moved',
         file: `${operator}/adopted/move-one-by-one.ts`,
-        find: 'allHealthy(turns, node)',
-        put: 'allHealthy(turns)',
+        find: 'waitUntilAllHealthy(turns, node)',
+        put: 'waitUntilAllHealthy(turns)',
         test: [`${operator}/adopted/move-one-by-one.test.ts`, 'not safe to stop'],
       },
     ],

@@ -65,7 +65,7 @@ export const newNodeInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'the retention of WAL is reported',
-        file: 'packages/postgres-probe/src/driver/look.ts',
+        file: 'packages/postgres-probe/src/driver/observe.ts',
         find: '...retentionOf(leader ?? answersOf(seen)[0], origin),',
         put: '',
         test: ['packages/postgres-probe/src/driver/order-checks.test.ts', 'WAL retention limits'],

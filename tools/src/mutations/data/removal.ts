@@ -32,8 +32,8 @@ export const removalInvariants: readonly DataInvariant[] = [
       {
         rule: 'sweep removes only expired environments',
         file: operator.sweep,
-        find: 'expiredEnvironments(things, now)',
-        put: 'things',
+        find: 'expiredEnvironments(resources, now)',
+        put: 'resources',
         test: [operator.sweepTest, 'deletes the volumes of expired environments only'],
       },
       {

@@ -102,14 +102,14 @@ export const terraformInvariants: readonly DataInvariant[] = [
       {
         rule: 'applyStack checks for a running Terraform process',
         file: operator.applyStack,
-        find: 'await refuseRunningTerraform(stores.records, session.typed);',
+        find: 'await refuseRunningTerraform(stores.records, session.hints);',
         put: '',
         test: [operator.guardCallsTest, 'no stack is applied while'],
       },
       {
         rule: 'destroy checks for a running Terraform process',
         file: operator.destroy,
-        find: 'await refuseRunningTerraform(recordsOf(session), session.typed);',
+        find: 'await refuseRunningTerraform(recordsOf(session), session.hints);',
         put: '',
         test: [operator.guardCallsTest, 'nothing is destroyed while'],
       },
@@ -144,8 +144,8 @@ export const terraformInvariants: readonly DataInvariant[] = [
       {
         rule: 'a lost state stops the command',
         file: operator.clearOrphans,
-        find: 'judgeOrphans(things,',
-        put: "judgeOrphans(things.filter(({ kind }) => kind !== 'instance'),",
+        find: 'judgeOrphans(resources,',
+        put: "judgeOrphans(resources.filter(({ kind }) => kind !== 'instance'),",
         test: [operator.clearOrphansTest, 'if an instance runs in a network that is not in the state'],
       },
       {

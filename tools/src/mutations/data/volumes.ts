@@ -88,15 +88,15 @@ export const volumeInvariants: readonly DataInvariant[] = [
       {
         rule: 'the session takes the lifetime from existing resources',
         file: operator.openSession,
-        find: 'await lifetimeOf(clients, clusterId(parts), config.expires)',
+        find: 'await readLifetime(clients, clusterId(parts), config.expires)',
         put: "{ kind: 'throwaway', expires: config.expires }",
         test: [operator.expiryTest, 'does not make a lasting environment'],
       },
       {
         rule: 'the final clean-up skips data',
         file: operator.destroy,
-        find: 'things.filter((one) => !holdsData(one))',
-        put: 'things',
+        find: 'resources.filter((one) => !holdsData(one))',
+        put: 'resources',
         test: [operator.keptDataTest, 'destroy keeps volumes'],
       },
       {

@@ -158,7 +158,7 @@ export const runRules: readonly Mutation[] = [
   {
     rule: 'the second Ctrl-C stops at once',
     file: 'perform/run.ts',
-    find: "if (wish === 'now') return",
+    find: "if (stopRequest === 'now') return",
     put: 'if (false) return',
     test: [interrupts, 'stops at once on the second'],
   },

@@ -1,7 +1,7 @@
-import { frozenRelease } from '@moult/laboratory';
+import { testFrozenRelease } from '@moult/laboratory';
 import { infraEtcdV1 } from './index.js';
 
-frozenRelease(infraEtcdV1, import.meta.dirname, {
+testFrozenRelease(infraEtcdV1, import.meta.dirname, {
   image: { name: 'etcd', version: 'v1' },
   userData: '#!/bin/sh\n',
   service: {

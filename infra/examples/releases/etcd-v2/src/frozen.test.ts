@@ -1,7 +1,7 @@
-import { frozenRelease } from '@moult/laboratory';
+import { testFrozenRelease } from '@moult/laboratory';
 import { infraEtcdV2 } from './index.js';
 
-frozenRelease(infraEtcdV2, import.meta.dirname, {
+testFrozenRelease(infraEtcdV2, import.meta.dirname, {
   image: { name: 'etcd', version: 'v2' },
   userData: '#!/bin/sh\n',
   service: {

@@ -1,5 +1,5 @@
 import { etcd } from '@moult/etcd-probe/service';
-import { etcdMember } from '@moult/etcd-probe/internal';
+import { connectToEtcd } from '@moult/etcd-probe/internal';
 import { killsAround, Laboratory, scripts } from '@moult/laboratory';
 import { clusterValues } from '@moult/operator/internal';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -39,7 +39,7 @@ afterAll(() => lab[Symbol.asyncDispose]());
 async function said(): Promise<readonly { readonly server: string; readonly term: number }[]> {
   await using opened = await lab.openForObservation();
   const members = opened.reach.nodes.map(async (node) => {
-    const member = await etcdMember(opened.reach, node);
+    const member = await connectToEtcd(opened.reach, node);
     const [{ server }, { term }] = await Promise.all([member.versions(), member.status()]);
     return { server, term };
   });

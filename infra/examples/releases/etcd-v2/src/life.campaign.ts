@@ -1,6 +1,6 @@
 import { ClusterSecrets } from '@moult/aws/internal';
 import { etcd } from '@moult/etcd-probe/service';
-import { etcdMember } from '@moult/etcd-probe/internal';
+import { connectToEtcd } from '@moult/etcd-probe/internal';
 import { expectReason, Laboratory, phrases, scripts } from '@moult/laboratory';
 import { clusterValues, type ObservedCluster } from '@moult/operator/internal';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -26,7 +26,7 @@ async function said(
 ): Promise<readonly { server: string; cluster: string; term: number }[]> {
   return Promise.all(
     opened.reach.nodes.map(async (node) => {
-      const member = await etcdMember(opened.reach, node);
+      const member = await connectToEtcd(opened.reach, node);
       const [{ server, cluster }, { term }] = await Promise.all([member.versions(), member.status()]);
       return { server, cluster, term };
     }),

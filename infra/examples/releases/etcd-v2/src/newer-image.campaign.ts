@@ -1,7 +1,7 @@
 import { CreateTagsCommand, DescribeImagesCommand } from '@aws-sdk/client-ec2';
 import { etcd } from '@moult/etcd-probe/service';
-import { etcdMember } from '@moult/etcd-probe/internal';
-import { bakerySubnet, imageBuilder, Laboratory, scripts } from '@moult/laboratory';
+import { connectToEtcd } from '@moult/etcd-probe/internal';
+import { createBuildSubnet, imageBuilder, Laboratory, scripts } from '@moult/laboratory';
 import { clusterValues } from '@moult/operator/internal';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
@@ -15,7 +15,7 @@ let lab: Laboratory;
 
 beforeAll(async () => {
   lab = await Laboratory.open(etcd, Math.floor(Math.random() * 1_000));
-  const subnet = await bakerySubnet(lab.clients.ec2);
+  const subnet = await createBuildSubnet(lab.clients.ec2);
   // Use Debian's package, because tests do not download from etcd's upstream.
   const newest = [imageBuilder, 'build', 'images/etcd/v3', '--source', 'debian', '--subnet', subnet] as const;
   for (const command of [newest, [v2, 'create']] as const) {
@@ -45,7 +45,7 @@ async function rename(version: string, to: string): Promise<void> {
 async function servers(): Promise<readonly string[]> {
   await using opened = await lab.openForObservation();
   const said = opened.reach.nodes.map(
-    async (node) => (await (await etcdMember(opened.reach, node)).versions()).server,
+    async (node) => (await (await connectToEtcd(opened.reach, node)).versions()).server,
   );
   return await Promise.all(said);
 }

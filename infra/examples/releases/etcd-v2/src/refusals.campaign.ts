@@ -1,7 +1,7 @@
 import { CreateTagsCommand, DescribeImagesCommand } from '@aws-sdk/client-ec2';
 import { etcd } from '@moult/etcd-probe/service';
-import { etcdMember } from '@moult/etcd-probe/internal';
-import { expectReason, Laboratory, phrases, scripts, settingsWith, type TypedEnd } from '@moult/laboratory';
+import { connectToEtcd } from '@moult/etcd-probe/internal';
+import { expectReason, Laboratory, phrases, scripts, settingsWith, type CommandEnd } from '@moult/laboratory';
 import { clusterValues } from '@moult/operator/internal';
 import type { Reason } from '@moult/service';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -41,7 +41,7 @@ afterAll(() => lab[Symbol.asyncDispose]());
 async function versions(): Promise<readonly string[]> {
   await using opened = await lab.openForObservation();
   const said = opened.reach.nodes.map(async (node) => {
-    const { server, cluster } = await (await etcdMember(opened.reach, node)).versions();
+    const { server, cluster } = await (await connectToEtcd(opened.reach, node)).versions();
     return `${server} ${cluster}`;
   });
   return await Promise.all(said);
@@ -86,7 +86,7 @@ test('a killed creation is resumed by the same command', async () => {
 /** Expects that an upgrade is refused for this reason, and returns its output. */
 async function refused(reason: Reason): Promise<string> {
   const before = await lab.instancesByNode();
-  const end: TypedEnd = await lab.type([v2, 'upgrade']);
+  const end: CommandEnd = await lab.type([v2, 'upgrade']);
   expect(end.code, end.said).toBe(4);
   expectReason(end, reason);
   // The upgrade must be refused before Terraform runs, so that not even the launch template gets a new version.

@@ -1,7 +1,7 @@
 import { ClusterSecrets } from '@moult/aws/internal';
 import { etcd } from '@moult/etcd-probe/service';
-import { etcdMember } from '@moult/etcd-probe/internal';
-import { Laboratory, phrases, scripts, type TypedEnd } from '@moult/laboratory';
+import { connectToEtcd } from '@moult/etcd-probe/internal';
+import { Laboratory, phrases, scripts, type CommandEnd } from '@moult/laboratory';
 import type { ObservedCluster } from '@moult/operator/internal';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ByHand } from './testing/by-hand.js';
@@ -42,7 +42,7 @@ afterAll(async () => {
 });
 
 /** Runs the certificate rotation, and kills it at the first matching output line after it has recorded the given stage. */
-function renewal(stage: string, moment: RegExp): Promise<TypedEnd> {
+function renewal(stage: string, moment: RegExp): Promise<CommandEnd> {
   let isStored = false;
   return lab.type([v2, 'renew-certificates'], {
     onLine: (line, child) => {
@@ -66,7 +66,7 @@ async function answers(authority: string, own: string): Promise<readonly string[
       ),
   };
   const asked = nodes.map(async (node) => {
-    const member = await etcdMember(reach, node);
+    const member = await connectToEtcd(reach, node);
     return await member.status().then(
       () => 'answers',
       () => 'refuses',

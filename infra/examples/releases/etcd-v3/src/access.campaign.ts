@@ -1,4 +1,4 @@
-import { etcdMember } from '@moult/etcd-probe/internal';
+import { connectToEtcd } from '@moult/etcd-probe/internal';
 import { type Application, type Laboratory, phrases, scripts } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { applicationWith, type Issued } from './testing/application.js';
@@ -56,7 +56,7 @@ test('the application keeps writing while certificates are rotated and every nod
   expect([...billing.refusals]).toEqual([]);
   await using opened = await lab.openForObservation();
   for (const node of opened.reach.nodes) {
-    const member = await etcdMember(opened.reach, node);
+    const member = await connectToEtcd(opened.reach, node);
     const { entries } = await member.readPrefix('/billing/own/', 'serializable');
     const found = new Set(entries.map(({ key }) => key));
     expect(billing.acknowledged.filter((key) => !found.has(key))).toEqual([]);

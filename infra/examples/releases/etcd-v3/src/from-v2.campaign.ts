@@ -1,7 +1,7 @@
 import { type Application, expectReasons, type Laboratory, phrases, scripts } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { etcdService as etcd } from '@moult/etcd-probe/internal';
-import { etcdMember } from '@moult/etcd-probe/internal';
+import { connectToEtcd } from '@moult/etcd-probe/internal';
 import { applicationWith, type Issued } from './testing/application.js';
 import { writeByLibrary } from './testing/client-library.js';
 import { openLaboratory } from './testing/open-laboratory.js';
@@ -26,7 +26,7 @@ afterAll(async () => {
 
 async function versions(): Promise<readonly string[]> {
   await using opened = await lab.openForObservation();
-  const members = await Promise.all(opened.reach.nodes.map((node) => etcdMember(opened.reach, node)));
+  const members = await Promise.all(opened.reach.nodes.map((node) => connectToEtcd(opened.reach, node)));
   return (await Promise.all(members.map((member) => member.versions()))).map(({ server }) => server);
 }
 
@@ -78,7 +78,7 @@ test('from 3.5.16 to 3.5.30 with authentication, etcd3 keeps reading and writing
   expect(Object.keys(failures).filter((said) => /denied|auth|user/i.test(said))).toEqual([]);
   await using opened = await lab.openForObservation();
   for (const node of opened.reach.nodes) {
-    const member = await etcdMember(opened.reach, node);
+    const member = await connectToEtcd(opened.reach, node);
     const { entries } = await member.readPrefix('billing/library/', 'serializable');
     const found = new Set(entries.map(({ key }) => key));
     expect(
@@ -92,8 +92,8 @@ test('from 3.5.16 to 3.5.30 with authentication, etcd3 keeps reading and writing
 async function asPeople(command: string): Promise<string> {
   await using opened = await lab.openForObservation();
   const login = etcd.loginOfPeople((await opened.reach.operatorOnly?.()) ?? new Map<string, string>());
-  const typed = etcd.byHand.replace('member list', `--user ${login?.name ?? ''} ${command}`);
-  return await lab.root('etcd-1', `ETCDCTL_PASSWORD=${login?.password ?? ''} ${typed} 2>&1 || true`);
+  const commandLine = etcd.byHand.replace('member list', `--user ${login?.name ?? ''} ${command}`);
+  return await lab.root('etcd-1', `ETCDCTL_PASSWORD=${login?.password ?? ''} ${commandLine} 2>&1 || true`);
 }
 
 test('the user for human operators cannot change users, and rotating passwords replaces no node', async () => {

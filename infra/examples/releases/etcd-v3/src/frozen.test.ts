@@ -1,7 +1,7 @@
-import { frozenRelease } from '@moult/laboratory';
+import { testFrozenRelease } from '@moult/laboratory';
 import { infraEtcdV3 } from './index.js';
 
-frozenRelease(infraEtcdV3, import.meta.dirname, {
+testFrozenRelease(infraEtcdV3, import.meta.dirname, {
   image: { name: 'etcd', version: 'v3' },
   userData: '#!/bin/sh\n',
   service: {

@@ -1,7 +1,7 @@
-import { frozenRelease } from '@moult/laboratory';
+import { testFrozenRelease } from '@moult/laboratory';
 import { infraPostgresV1 } from './index.js';
 
-frozenRelease(infraPostgresV1, import.meta.dirname, {
+testFrozenRelease(infraPostgresV1, import.meta.dirname, {
   image: { name: 'postgres', version: 'v1' },
   userData: '#!/bin/sh\n',
   service: {

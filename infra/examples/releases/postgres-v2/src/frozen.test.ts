@@ -1,7 +1,7 @@
-import { frozenRelease } from '@moult/laboratory';
+import { testFrozenRelease } from '@moult/laboratory';
 import { infraPostgresV2 } from './index.js';
 
-frozenRelease(infraPostgresV2, import.meta.dirname, {
+testFrozenRelease(infraPostgresV2, import.meta.dirname, {
   image: { name: 'postgres', version: 'v2' },
   userData: '#!/bin/sh\n',
   service: {

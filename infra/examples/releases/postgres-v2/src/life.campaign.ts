@@ -3,11 +3,11 @@ import {
   askPostgres,
   expectHalt,
   Laboratory,
-  leaderOfPostgres,
+  findPostgresPrimary,
   phrases,
   postgresSettings,
   scripts,
-  seenOfPostgres,
+  observePostgres,
   writeToPostgres,
 } from '@moult/laboratory';
 import { clusterValues } from '@moult/operator/internal';
@@ -35,7 +35,7 @@ afterAll(async () => {
   await lab[Symbol.asyncDispose]();
 });
 
-const seen = (keys?: readonly string[]) => seenOfPostgres(lab, keys);
+const seen = (keys?: readonly string[]) => observePostgres(lab, keys);
 const all = (version: string) => Array.from({ length: 3 }, () => [version, []]);
 
 test('a cluster of PostgreSQL 15.18 is created by the command', async () => {
@@ -46,7 +46,7 @@ test('a cluster of PostgreSQL 15.18 is created by the command', async () => {
   await clusterValues(postgres, opened.reach).write(values);
   expect(await clusterValues(postgres, opened.reach).missing(values)).toEqual([]);
   // Create an index that the amcheck extension of PostgreSQL 15.20 cannot verify.
-  const leader = await leaderOfPostgres(lab);
+  const leader = await findPostgresPrimary(lab);
   await askPostgres(
     lab,
     leader,
@@ -70,7 +70,7 @@ test('an application keeps writing while the operating system and minor version 
 }, 1_800_000);
 
 test('an image whose collation differs from an index’s halts at the first standby, and can be rolled back', async () => {
-  const leader = await leaderOfPostgres(lab);
+  const leader = await findPostgresPrimary(lab);
   // Simulate an index that was built under an older locale with another sort order, by building it with the C collation.
   await askPostgres(
     lab,

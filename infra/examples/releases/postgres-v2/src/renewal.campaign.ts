@@ -6,11 +6,11 @@ import {
   phrases,
   postgresSettings,
   scripts,
-  type TypedEnd,
+  type CommandEnd,
 } from '@moult/laboratory';
 import { clusterValues } from '@moult/operator/internal';
 import { postgres } from '@moult/postgres-probe/service';
-import { postgresMember } from '@moult/postgres-probe/internal';
+import { connectToPostgres } from '@moult/postgres-probe/internal';
 import type { ClusterConnection } from '@moult/service';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
@@ -46,7 +46,7 @@ async function seenWith(authority: string): Promise<readonly string[]> {
   await using opened = await lab.openForObservation();
   const reach = knowingBy(opened.reach, authority);
   const asked = reach.nodes.map(async (node) => {
-    const member = await postgresMember(reach, node);
+    const member = await connectToPostgres(reach, node);
     return await member.readKeys('').then(
       () => 'accepted',
       (error: unknown) => (/certificate/.test(String(error)) ? 'not trusted' : String(error)),
@@ -58,9 +58,9 @@ async function seenWith(authority: string): Promise<readonly string[]> {
 const all = (what: string): readonly string[] => [what, what, what];
 
 /** Runs a rotation while an application that trusts only this CA bundle writes. */
-async function renewed(authority: string, ...options: readonly string[]): Promise<TypedEnd> {
+async function renewed(authority: string, ...options: readonly string[]): Promise<CommandEnd> {
   const application = new Application(lab, async (reach, { node, key }) => {
-    const member = await postgresMember(knowingBy(reach, authority), node);
+    const member = await connectToPostgres(knowingBy(reach, authority), node);
     return await member.writeKey({ key, value: 'written' }).then(
       () => 'written',
       (error: unknown) => {

@@ -3,7 +3,7 @@ import {
   askPostgres,
   expectHalt,
   Laboratory,
-  leaderOfPostgres,
+  findPostgresPrimary,
   postgresSettings,
   scripts,
   writeToPostgres,
@@ -58,7 +58,7 @@ LOGIN
 echo "$(sed -n 's/^AWS_ENDPOINT_URL=//p' /etc/environment)/${lab.bucket}/archive" >archive.bucket
 chown postgres:postgres archive*
 chmod 600 archive.login`);
-  const leader = await leaderOfPostgres(lab);
+  const leader = await findPostgresPrimary(lab);
   await lab.root(
     leader,
     `patronictl -c /run/postgres/patroni.json edit-config --force --quiet -p archive_mode=on \\
@@ -79,7 +79,7 @@ afterAll(async () => {
 });
 
 test('a failing archive halts an upgrade before the next node, and it resumes once that is fixed', async () => {
-  const leader = await leaderOfPostgres(lab);
+  const leader = await findPostgresPrimary(lab);
   await expect.poll(() => askPostgres(lab, leader, 'show archive_mode'), { timeout: 60_000 }).toBe('on');
   await lab.root(
     leader,
@@ -97,7 +97,7 @@ curl -sf -K ${folder}/archive.login -T base/base.tar.gz "$(cat ${folder}/archive
   let isBroken: Promise<unknown> | undefined;
   // Only the leader archives WAL. It is replaced last, so its volume is available while the other members are down.
   const breakArchive = async (): Promise<void> => {
-    const node = await leaderOfPostgres(lab);
+    const node = await findPostgresPrimary(lab);
     await lab.root(node, `touch ${folder}/archive.broken`);
     await askPostgres(lab, node, 'select pg_switch_wal()');
   };
@@ -111,7 +111,7 @@ curl -sf -K ${folder}/archive.login -T base/base.tar.gz "$(cat ${folder}/archive
   expect(halted.said).toMatch(/archive_command = [0-9A-F]{24}/);
   await everywhere(`rm -f ${folder}/archive.broken`);
   const failed = `select count(*) from pg_stat_archiver where last_failed_time > coalesce(last_archived_time, '-infinity')`;
-  const now = await leaderOfPostgres(lab);
+  const now = await findPostgresPrimary(lab);
   await expect.poll(() => askPostgres(lab, now, failed), { timeout: 120_000 }).toBe('0');
   const end = await lab.type([v2, 'resume', '--because', 'the archive is back'], { env });
   expect(end.code, end.said).toBe(0);
@@ -121,7 +121,7 @@ curl -sf -K ${folder}/archive.login -T base/base.tar.gz "$(cat ${folder}/archive
 test('the archive has every commit of PostgreSQL 15 after the upgrade to 17, and continues with 17', async () => {
   const end = await lab.type([v3, 'upgrade'], { env });
   expect(end.code, end.said).toBe(0);
-  const leader = await leaderOfPostgres(lab);
+  const leader = await findPostgresPrimary(lab);
   await askPostgres(lab, leader, 'select pg_switch_wal()');
   await expect
     .poll(() => archived(17), { timeout: 120_000 })

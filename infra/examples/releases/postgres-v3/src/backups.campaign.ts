@@ -4,7 +4,7 @@ import {
   askPostgres,
   expectReason,
   Laboratory,
-  leaderOfPostgres,
+  findPostgresPrimary,
   phrases,
   postgresSettings,
   scripts,
@@ -120,7 +120,7 @@ afterAll(async () => {
 });
 
 test('while a standby’s data volume is full, status reports it and no upgrade starts', async () => {
-  const leader = await leaderOfPostgres(lab);
+  const leader = await findPostgresPrimary(lab);
   const [full = ''] = (await nodes()).filter((node) => node !== leader);
   const volumeId = (await lab.volumes())[full] ?? '';
   await lab.cloud.machineFaults.inject({ kind: 'volume-full', name: 'full', volumeId });
@@ -142,7 +142,7 @@ test('while a standby’s data volume is full, status reports it and no upgrade 
 }, 900_000);
 
 test('a user’s own pgBackRest archives once Patroni is configured for it', async () => {
-  const leader = await leaderOfPostgres(lab);
+  const leader = await findPostgresPrimary(lab);
   await atLength(leader, pgBackRest(15, 'stanza-create'));
   await lab.root(
     leader,
@@ -158,13 +158,13 @@ test('a user’s own pgBackRest archives once Patroni is configured for it', asy
   await expect
     .poll(status, { timeout: 60_000, interval: 1_000 })
     .toContain(`3 of 3 are ${phrases.healthyMember}`);
-  const now = await leaderOfPostgres(lab);
+  const now = await findPostgresPrimary(lab);
   await archived(now);
   await atLength(now, pgBackRest(15, '--type=full backup'));
 }, 900_000);
 
 test('archiving continues through the upgrade to PostgreSQL 17, and both versions can be restored', async () => {
-  const first = await newestBackup(await leaderOfPostgres(lab));
+  const first = await newestBackup(await findPostgresPrimary(lab));
   application.begin('orders/');
   let before: readonly string[] = [];
   const onLine = (line: string): void => {
@@ -173,7 +173,7 @@ test('archiving continues through the upgrade to PostgreSQL 17, and both version
   const end = await lab.type([v3, 'upgrade'], { env, onLine });
   expect(end.code, end.said).toBe(0);
   await application.stop();
-  const leader = await leaderOfPostgres(lab);
+  const leader = await findPostgresPrimary(lab);
   await askPostgres(lab, leader, 'select pg_switch_wal()');
   await expect.poll(status, { timeout: 180_000, interval: 1_000 }).toContain('archive_command = ');
   await atLength(leader, pgBackRest(17, 'stanza-upgrade'));

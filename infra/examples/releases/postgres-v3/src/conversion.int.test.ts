@@ -2,13 +2,13 @@ import {
   askPostgres,
   convertData,
   expectReason,
-  foundAnew,
+  reinitializeCluster,
   imageStore,
   Laboratory,
-  leaderOfPostgres,
+  findPostgresPrimary,
   postgresSettings,
   scripts,
-  seenOfPostgres,
+  observePostgres,
   writeToPostgres,
   takeBlock,
 } from '@moult/laboratory';
@@ -36,7 +36,7 @@ async function write(): Promise<void> {
   await vi.waitFor(
     async () => {
       await using opened = await lab.openForObservation();
-      await writeToPostgres(opened.reach, { node: await leaderOfPostgres(lab), key });
+      await writeToPostgres(opened.reach, { node: await findPostgresPrimary(lab), key });
     },
     { timeout: 60_000, interval: 500 },
   );
@@ -47,8 +47,8 @@ async function write(): Promise<void> {
 async function expectUnharmed(): Promise<void> {
   await write();
   const all = Array.from({ length: 3 }, () => ['15.20', []]);
-  await expect.poll(() => seenOfPostgres(lab, written).catch(String), { timeout: 90_000 }).toEqual(all);
-  leader = await leaderOfPostgres(lab);
+  await expect.poll(() => observePostgres(lab, written).catch(String), { timeout: 90_000 }).toEqual(all);
+  leader = await findPostgresPrimary(lab);
 }
 
 beforeAll(async () => {
@@ -57,8 +57,8 @@ beforeAll(async () => {
   lab = await Laboratory.open(postgres, seed, ['images/postgres/v3'], { imageStore });
   const made = await lab.type([scripts.postgres.v3, 'create'], { env: { MOULT_SETTINGS: postgresSettings } });
   expect(made.code, made.said).toBe(0);
-  await foundAnew(lab, 15);
-  leader = await leaderOfPostgres(lab);
+  await reinitializeCluster(lab, 15);
+  leader = await findPostgresPrimary(lab);
   await write();
 }, 900_000);
 
@@ -238,7 +238,7 @@ test('afterwards the same data is converted, with indexes in the order of the ne
   await expectVersion(other, '15.20');
   await expect.poll(() => askPostgres(lab, successor, byIndex).catch(String)).toBe('₨');
   for (const name of [other, successor]) expect(await convertData(lab, name, ['copy', to])).toBe('done');
-  expect(await seenOfPostgres(lab, written)).toEqual(Array.from({ length: 3 }, () => [to, []]));
+  expect(await observePostgres(lab, written)).toEqual(Array.from({ length: 3 }, () => [to, []]));
 });
 
 // Safety rule: a refused upgrade must leave the Terraform stack unchanged.

@@ -8,13 +8,13 @@ import {
   Application,
   askPostgres,
   expectHalt,
-  foundAnew,
+  reinitializeCluster,
   imageStore,
   Laboratory,
-  leaderOfPostgres,
+  findPostgresPrimary,
   postgresSettings,
   scripts,
-  seenOfPostgres,
+  observePostgres,
   writeToPostgres,
 } from '@moult/laboratory';
 import { postgres } from '@moult/postgres-probe/service';
@@ -48,7 +48,7 @@ beforeEach(async () => {
 async function expectAll(version: string, { acknowledged }: Application): Promise<void> {
   expect(acknowledged.length).toBeGreaterThan(10);
   await expect
-    .poll(() => seenOfPostgres(lab, acknowledged).catch(String), { timeout: 120_000 })
+    .poll(() => observePostgres(lab, acknowledged).catch(String), { timeout: 120_000 })
     .toEqual(all(version));
 }
 
@@ -87,10 +87,10 @@ async function waitForWrapper(
 }
 
 test('an upgrade whose pg_upgrade fails reports why, and resumes once that is fixed', async () => {
-  await foundAnew(lab, 15);
+  await reinitializeCluster(lab, 15);
   const application = new Application(lab, writeToPostgres);
   application.begin('failed/');
-  const leader = await leaderOfPostgres(lab);
+  const leader = await findPostgresPrimary(lab);
   const script = `"$real" "$@" || exit 1
 case "$*" in *--link*) echo 'the disk is on fire'; exit 1 ;; esac`;
   const mend = await plant(lab, { node: leader, program: 'pg_upgrade', script });
@@ -107,10 +107,10 @@ case "$*" in *--link*) echo 'the disk is on fire'; exit 1 ;; esac`;
 }, 1_200_000);
 
 test('an upgrade resumes after a crash of the converting instance, and after one of a copying instance', async () => {
-  await foundAnew(lab, 15);
+  await reinitializeCluster(lab, 15);
   const application = new Application(lab, writeToPostgres);
   application.begin('crashed/');
-  const leader = await leaderOfPostgres(lab);
+  const leader = await findPostgresPrimary(lab);
   const members = await nodes();
   const mend = await plant(lab, {
     node: leader,
@@ -141,10 +141,10 @@ case "$*" in *--link*) touch /run/postgres/at-work; sleep 600 ;; esac`,
 }, 1_800_000);
 
 test('if the converting instance is terminated, the run moves its volume to a new one and continues', async () => {
-  await foundAnew(lab, 15);
+  await reinitializeCluster(lab, 15);
   const application = new Application(lab, writeToPostgres);
   application.begin('gone/');
-  const leader = await leaderOfPostgres(lab);
+  const leader = await findPostgresPrimary(lab);
   await plant(lab, {
     node: leader,
     program: 'pg_upgrade',
@@ -173,10 +173,10 @@ async function destroyWithVolume(node: string, instance: string): Promise<void> 
 
 // Safety rule: PostgreSQL 17 acknowledges no commit that only the converted volume holds.
 test('if the primary and its volume are lost right after the first new commit, no commit is lost', async () => {
-  await foundAnew(lab, 15);
+  await reinitializeCluster(lab, 15);
   const application = new Application(lab, writeToPostgres);
   application.begin('deleted/');
-  const leader = await leaderOfPostgres(lab);
+  const leader = await findPostgresPrimary(lab);
   const instance = await lab.instanceOf(leader);
   const standbys = (await nodes()).filter((node) => node !== leader);
   const signal = `case "$*" in *--link*) touch /run/postgres/at-work ;; esac; exec "$real" "$@"`;

@@ -1,7 +1,7 @@
-import { frozenRelease } from '@moult/laboratory';
+import { testFrozenRelease } from '@moult/laboratory';
 import { infraPostgresV3 } from './index.js';
 
-frozenRelease(infraPostgresV3, import.meta.dirname, {
+testFrozenRelease(infraPostgresV3, import.meta.dirname, {
   image: { name: 'postgres', version: 'v3' },
   userData: '#!/bin/sh\n',
   service: {

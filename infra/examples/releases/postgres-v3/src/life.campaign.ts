@@ -3,11 +3,11 @@ import {
   expectHalt,
   expectReasons,
   Laboratory,
-  leaderOfPostgres,
+  findPostgresPrimary,
   phrases,
   postgresSettings,
   scripts,
-  seenOfPostgres,
+  observePostgres,
   writeToPostgres,
 } from '@moult/laboratory';
 import { clusterValues } from '@moult/operator/internal';
@@ -37,7 +37,7 @@ afterAll(async () => {
   await lab[Symbol.asyncDispose]();
 });
 
-const seen = (keys?: readonly string[]) => seenOfPostgres(lab, keys);
+const seen = (keys?: readonly string[]) => observePostgres(lab, keys);
 const all = (version: string) => Array.from({ length: 3 }, () => [version, []]);
 
 test('an application writes while its cluster goes from PostgreSQL 15 to 17', async () => {
@@ -87,7 +87,7 @@ test('a rollback needs confirmation, keeps all writes from before the conversion
 
 /** The primary, the only node that keeps the data of PostgreSQL 15, and the standby that was converted in place. */
 async function findRoles() {
-  const leader = await leaderOfPostgres(lab);
+  const leader = await findPostgresPrimary(lab);
   const standbys = (await lab.describe()).nodes.map(({ name }) => name).filter((name) => name !== leader);
   const keepsOldData = `[ -e ${data}/15/global/pg_control ] && echo yes || echo no`;
   const answers = await Promise.all(standbys.map((node) => lab.root(node, keepsOldData)));

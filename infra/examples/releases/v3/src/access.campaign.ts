@@ -1,8 +1,8 @@
 import { consul } from '@moult/consul-probe/service';
-import { consulMember } from '@moult/consul-probe/internal';
+import { connectToConsul } from '@moult/consul-probe/internal';
 import {
   type Application,
-  bakerySubnet,
+  createBuildSubnet,
   ClientMachine,
   expectReasons,
   imageBuilder,
@@ -24,7 +24,7 @@ let machine: ClientMachine;
 beforeAll(async () => {
   lab = await Laboratory.open(consul, Math.floor(Math.random() * 1_000));
   // Use Debian's package, because tests do not download from HashiCorp.
-  const subnet = await bakerySubnet(lab.clients.ec2);
+  const subnet = await createBuildSubnet(lab.clients.ec2);
   const baked = await lab.type([
     imageBuilder,
     ...['build', 'images/consul/v3', '--source', 'debian', '--subnet', subnet],
@@ -132,7 +132,7 @@ test('the application keeps writing while tokens and certificates are rotated an
     // Terraform's state has no secret of the cluster.
     for (const value of (await opened.reach.operatorOnly?.())?.values() ?? [])
       expect(token).not.toContain(value);
-    const member = await consulMember(opened.reach, 'consul-1');
+    const member = await connectToConsul(opened.reach, 'consul-1');
     // Moult's own token cannot read the application's keys.
     expect((await member.readPrefix('shop/', 'stale')).entries).toEqual([]);
   }

@@ -1,7 +1,7 @@
 import { consul } from '@moult/consul-probe/service';
 import {
   type Application,
-  bakerySubnet,
+  createBuildSubnet,
   ClientMachine,
   expectReasons,
   imageBuilder,
@@ -51,7 +51,7 @@ async function everyServerTakes(issued: Issued): Promise<void> {
 
 beforeAll(async () => {
   lab = await Laboratory.open(consul, Math.floor(Math.random() * 1_000));
-  const subnet = await bakerySubnet(lab.clients.ec2);
+  const subnet = await createBuildSubnet(lab.clients.ec2);
   const build = ['build', 'images/consul/v3', '--source', 'debian', '--subnet', subnet];
   for (const command of [
     [imageBuilder, ...build],

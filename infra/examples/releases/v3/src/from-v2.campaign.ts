@@ -1,16 +1,16 @@
 import { CreateTagsCommand } from '@aws-sdk/client-ec2';
 import { consul } from '@moult/consul-probe/service';
-import { consulMember } from '@moult/consul-probe/internal';
+import { connectToConsul } from '@moult/consul-probe/internal';
 import {
   type Application,
-  bakerySubnet,
+  createBuildSubnet,
   expectReason,
   expectReasons,
   imageBuilder,
   Laboratory,
   phrases,
   scripts,
-  type TypedEnd,
+  type CommandEnd,
 } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { applicationWith, type Issued } from './testing/application.js';
@@ -23,7 +23,7 @@ let subnet: string;
 
 beforeAll(async () => {
   lab = await Laboratory.open(consul, Math.floor(Math.random() * 1_000));
-  subnet = await bakerySubnet(lab.clients.ec2);
+  subnet = await createBuildSubnet(lab.clients.ec2);
   for (const command of [
     [imageBuilder, 'build', 'images/consul/v3', '--source', 'debian', '--subnet', subnet],
     [v2, 'create'],
@@ -57,7 +57,7 @@ async function newest(of: string): Promise<Listed> {
 }
 
 /** Runs the upgrade with Nx-style hints, while the newest v3 image is tagged with this Consul version. */
-async function upgradeTo(version: string): Promise<TypedEnd> {
+async function upgradeTo(version: string): Promise<CommandEnd> {
   const { imageId, sources } = await newest('v3');
   const tag = (Value: string) =>
     lab.clients.ec2.send(
@@ -124,7 +124,7 @@ test('enabling ACLs is refused on a Consul that would reject all requests meanwh
   const back = await lab.type([v3, 'rollback']);
   expect(back.code, back.said).toBe(0);
   await using opened = await lab.openForObservation();
-  const member = await consulMember(opened.reach, 'consul-1');
+  const member = await connectToConsul(opened.reach, 'consul-1');
   expect(await member.raftPeers('own')).toHaveLength(3);
   expect((await member.readPrefix('shop/', 'stale')).entries.length).toBeGreaterThan(5);
 }, 1_200_000);

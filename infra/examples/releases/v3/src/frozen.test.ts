@@ -1,7 +1,7 @@
-import { frozenRelease } from '@moult/laboratory';
+import { testFrozenRelease } from '@moult/laboratory';
 import { infraV3 } from './index.js';
 
-frozenRelease(infraV3, import.meta.dirname, {
+testFrozenRelease(infraV3, import.meta.dirname, {
   image: { name: 'consul', version: 'v3' },
   userData: '#!/bin/sh\n',
   service: {

@@ -1,6 +1,6 @@
 import { consul } from '@moult/consul-probe/service';
 import {
-  bakerySubnet,
+  createBuildSubnet,
   ClientMachine,
   expectReasons,
   imageBuilder,
@@ -19,7 +19,7 @@ let lab: Laboratory;
 
 beforeAll(async () => {
   lab = await Laboratory.open(consul, Math.floor(Math.random() * 1_000));
-  const subnet = await bakerySubnet(lab.clients.ec2);
+  const subnet = await createBuildSubnet(lab.clients.ec2);
   const build = ['build', 'images/consul/v3', '--source', 'debian', '--subnet', subnet];
   for (const command of [
     [imageBuilder, ...build],

@@ -1,6 +1,6 @@
 import { consul } from '@moult/consul-probe/service';
 import {
-  bakerySubnet,
+  createBuildSubnet,
   expectReason,
   imageBuilder,
   imageStore,
@@ -26,7 +26,7 @@ test('a killed restore brings a destroyed Consul cluster back, with its keys and
   };
   const issue = async (name: string) =>
     JSON.parse(await run(v3, 'access', 'issue', name, '--json')) as Issued;
-  const subnet = await bakerySubnet(lab.clients.ec2);
+  const subnet = await createBuildSubnet(lab.clients.ec2);
   await run(imageBuilder, 'build', 'images/consul/v3', '--source', 'debian', '--subnet', subnet);
   await run(v3, 'create');
   const shop = await issue('shop');

@@ -56,7 +56,7 @@ test.each([
 test('a trial accepts a server that stays up and has read its data, even with no file open', async () => {
   using machine = withInitScript();
   machine.write('run/.keep', '');
-  const check = () => tryImage(machine.parts.doors, 'kv', machine.node);
+  const check = () => tryImage(machine.parts.sshPool, 'kv', machine.node);
   expect(await check()).toMatchObject({ kind: 'again', because: 'kv is starting' });
   expect(await check()).toMatchObject({
     kind: 'refused',

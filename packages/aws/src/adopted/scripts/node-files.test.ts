@@ -3,7 +3,7 @@ import { readlinkSync, rmSync, renameSync, statSync, symlinkSync } from 'node:fs
 import { userInfo } from 'node:os';
 import { expect, test, vi } from 'vitest';
 import { ScriptMachine } from '../../testing/script-machine.js';
-import { overwrittenFiles, packNodeFiles } from '../trial-checks.js';
+import { listOverwrittenFiles, packNodeFiles } from '../trial-checks.js';
 
 vi.setConfig({ testTimeout: 60_000 });
 
@@ -134,7 +134,9 @@ test('files that have outgrown the limit are refused before the member stops', a
 
 test('a trial reads the files of a running node without changing it, and names those that exist', async () => {
   using machine = carrying('etc/kv', 'etc/missing.pem');
-  expect(await packNodeFiles(machine.parts.doors, machine.node)).toContain(btoa('node'));
-  expect(await overwrittenFiles(machine.parts.doors, machine.node)).toEqual([machine.path('etc/kv/kv.conf')]);
+  expect(await packNodeFiles(machine.parts.sshPool, machine.node)).toContain(btoa('node'));
+  expect(await listOverwrittenFiles(machine.parts.sshPool, machine.node)).toEqual([
+    machine.path('etc/kv/kv.conf'),
+  ]);
   expect([machine.read(archive), machine.read('calls')]).toEqual([null, null]);
 });

@@ -101,7 +101,7 @@ test('the volume stays mounted until the digest is recorded', async () => {
 test('a stop whose response was lost leaves the volume mounted, and its repetition records the digest', async () => {
   using machine = createMachine();
   const { parts } = machine;
-  const session = await parts.doors.open('i-1', 1_000);
+  const session = await parts.sshPool.open('i-1', 1_000);
   const exec = session.exec.bind(session);
   session.exec = (...words) => exec(...words).then(() => Promise.reject(new Error('connection lost')));
   const effect = { kind: 'stop-service', instance: 'i-1', volume: 'vol-1', root: 'vol-old' } as const;

@@ -86,7 +86,7 @@ test("data is not moved if the service has linked the folder for the old copy to
   plantLink(machine, 'disk/kv.before-move', 'etc/private');
   machine.write('run/moult-move-data', '');
   machine.write('tools/systemd-run', '#!/bin/sh\n', 0o755);
-  const session = await machine.parts.doors.open('i-1', 1_000);
+  const session = await machine.parts.sshPool.open('i-1', 1_000);
   const command = `sh -s -- kv ${machine.path('disk/kv')} vol-2`;
   const { stdout } = await session.exec(command, { input: moveDataScript, deadlineMs: 1_000 });
   expect(JSON.parse(stdout)).toMatchObject(refusal);

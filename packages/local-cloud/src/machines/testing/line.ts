@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
  * How long to wait for a reply (ms). An expected reply allows for a busy host and TCP backoff. A reply that must not arrive is awaited for
  * at least two transmission attempts.
  */
-export const patience = { comes: 10_000, staysAway: 700 } as const;
+export const polling = { comes: 10_000, staysAway: 700 } as const;
 
 /** An open echo connection, used to test whether packets still pass. */
 export interface Line {
@@ -35,8 +35,8 @@ export function lineOf(socket: Socket): Line {
     return false;
   };
   return {
-    answers: () => answersWithin(patience.comes),
-    isSilent: async () => !(await answersWithin(patience.staysAway)),
+    answers: () => answersWithin(polling.comes),
+    isSilent: async () => !(await answersWithin(polling.staysAway)),
     close: () => socket.destroy(),
   };
 }

@@ -7,7 +7,7 @@ import { createDockerHost } from '../../docker-host.js';
 import { containerName } from '../names.js';
 import type { MachineHost } from '../port.js';
 import { openTraffic, type TrafficPolicy } from '../traffic-policy.js';
-import { until } from '../../until.js';
+import { pollUntil } from '../../until.js';
 
 /** A host with one VPC, a base image `ami-base` and a metadata table, for tests with real machines. */
 export interface TestCloud extends AsyncDisposable {
@@ -111,7 +111,7 @@ function runIn(cloudId: string): TestCloud['run'] {
 }
 
 async function settled(run: TestCloud['run'], instanceId: string): Promise<void> {
-  const state = await until(
+  const state = await pollUntil(
     async () =>
       (await run(instanceId, 'systemctl is-system-running')).output === 'running' ? true : undefined,
     { everyMs: 100, withinMs: 30_000 },

@@ -3,8 +3,8 @@
 // With the argument `base`, it only builds the base image and prints its tag.
 import { execa } from 'execa';
 import { createProgram } from '../../cli/program.js';
-import { until } from '../../until.js';
-import { baseImage } from '../base-image.js';
+import { pollUntil } from '../../until.js';
+import { ensureBaseImage } from '../base-image.js';
 import { openEngine } from '../engine.js';
 import { defaultRegistryDir } from '../registry.js';
 import { startTestCloud, type TestCloud } from './test-cloud.js';
@@ -21,7 +21,7 @@ async function boot(cloud: TestCloud, instanceId: string, last: number): Promise
   const isNormal = async () =>
     (await cloud.run(instanceId, 'cat /sys/fs/cgroup/cpu.weight')).output === '39' || undefined;
   // The change is due five seconds after the start.
-  if ((await until(isNormal, { everyMs: 1000, withinMs: 30_000 })) === undefined)
+  if ((await pollUntil(isNormal, { everyMs: 1000, withinMs: 30_000 })) === undefined)
     throw new Error(`The CPU weight of ${instanceId} did not change to 39.`);
 }
 
@@ -57,7 +57,7 @@ async function runTrial(): Promise<void> {
 }
 
 if (process.argv[2] === 'base') {
-  const { tag } = await baseImage(openEngine(), {
+  const { tag } = await ensureBaseImage(openEngine(), {
     suite: 'bookworm',
     kind: 'plain',
     cloudId: `t${process.pid}`,

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { newClients } from '@moult/aws';
 import {
-  callerIdentity,
+  readCallerIdentity,
   type Clients,
   closeClients,
   commandEnvironment,
@@ -57,7 +57,7 @@ export interface Account {
   readonly holder: string;
   readonly now: () => Date;
   /** Formats the commands in `next:` hints. */
-  readonly typed: CommandHints;
+  readonly hints: CommandHints;
   /** The SSH key for instances launched with this key pair, or with none if null. */
   readonly login: (keyPair: string | null) => Promise<SshAuth>;
 }
@@ -65,7 +65,7 @@ export interface Account {
 /** The invocation of a command. */
 export interface AccountInvocation {
   readonly options: Readonly<Record<string, unknown>>;
-  readonly typed: CommandHints;
+  readonly hints: CommandHints;
   readonly environment: NodeJS.ProcessEnv;
   readonly services: readonly ServiceEntry[];
   /** `to-last`: the command makes changes for minutes, so its credentials must not expire midway. */
@@ -82,7 +82,7 @@ export async function withAccount<Code extends number>(
   work: (account: Account) => Promise<Code>,
 ): Promise<Code> {
   const environment = commandEnvironment(invocation.environment);
-  const { options, typed, services } = invocation;
+  const { options, hints, services } = invocation;
   // Placeholders for settings that only provisioned clusters need.
   const fixed = { environment: 'adopted', cluster: 'adopted', keyPair: 'adopted' };
   const frontend = frontendOf(invocation);
@@ -111,7 +111,7 @@ export async function withAccount<Code extends number>(
         interrupts,
         holder: createHolderName(variable(environment, 'USER') ?? 'operator'),
         now: () => new Date(),
-        typed,
+        hints,
         login: (keyPair) =>
           loginToExisting(
             { keyPair, ...(identityFile === undefined ? {} : { identityFile }) },
@@ -130,7 +130,7 @@ async function identifyAccount(
   config: Config,
   { cloud, clients }: { readonly cloud: CloudAccess; readonly clients: Clients },
 ): Promise<Pick<Account, 'id' | 'stateBucket' | 'stateBucketOwner'>> {
-  const { account: id } = await callerIdentity(clients.sts).catch((error: unknown) => {
+  const { account: id } = await readCallerIdentity(clients.sts).catch((error: unknown) => {
     throw credentialsFailed(error, cloud);
   });
   const bucket = chooseStateBucket(config, id, cloud.kind);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { adoptable } from '../../testing/adopted-account.js';
 import { awsClients, named } from '../../testing/aws-clients.js';
-import { accessParameter, memberAccess } from './member-access.js';
+import { accessParameter, readMemberAccess } from './member-access.js';
 
 /** Fake AWS clients without any SSM parameter, which a token from a variable or a file does not need. */
 const clients = awsClients({});
@@ -19,13 +19,15 @@ afterAll(() => rm(folder, { recursive: true }));
 
 test("the variables of the service's own CLI are sufficient", async () => {
   const token = { CONSUL_HTTP_TOKEN_FILE: join(folder, 'token'), CONSUL_CACERT: join(folder, 'ca.pem') };
-  expect(await memberAccess(adoptable.consul.adoption, { clients, environment: token })).toEqual({
+  expect(await readMemberAccess(adoptable.consul.adoption, { clients, environment: token })).toEqual({
     tls: { ca: 'authority' },
     login: { secret: 'secret-1' },
   });
-  expect(await memberAccess(adoptable.consul.adoption, { clients, environment: {} })).toEqual({ tls: {} });
+  expect(await readMemberAccess(adoptable.consul.adoption, { clients, environment: {} })).toEqual({
+    tls: {},
+  });
   for (const user of [{ ETCDCTL_USER: 'root:p:w' }, { ETCDCTL_USER: 'root', ETCDCTL_PASSWORD: 'p:w' }])
-    expect(await memberAccess(adoptable.etcd.adoption, { clients, environment: user })).toMatchObject({
+    expect(await readMemberAccess(adoptable.etcd.adoption, { clients, environment: user })).toMatchObject({
       login: { user: 'root', secret: 'p:w' },
     });
 });
@@ -35,7 +37,7 @@ test.each([
   [{ ETCDCTL_CERT: 'ca.pem' }, /ETCDCTL_CERT: .*ENOENT/],
   [{ ETCDCTL_CACERT: '/nowhere' }, /ETCDCTL_CACERT/],
 ])('%j names the variable that is wrong', async (environment, said) => {
-  await expect(memberAccess(adoptable.etcd.adoption, { clients, environment })).rejects.toThrow(said);
+  await expect(readMemberAccess(adoptable.etcd.adoption, { clients, environment })).rejects.toThrow(said);
 });
 
 /** An account with one SecureString parameter, which is decrypted on request. */
@@ -49,7 +51,7 @@ const withParameter = awsClients({
 test('a token or a password may be in an SSM parameter, and a variable or a file comes first', async () => {
   const parameter = { MOULT_CONSUL_TOKEN_PARAMETER: '/orders/secret' };
   const consul = (environment: Record<string, string>) =>
-    memberAccess(adoptable.consul.adoption, { clients: withParameter, environment });
+    readMemberAccess(adoptable.consul.adoption, { clients: withParameter, environment });
   expect(await consul(parameter)).toEqual({ tls: {}, login: { secret: 'p:w' } });
   expect(await consul({ ...parameter, CONSUL_HTTP_TOKEN: 'mine' })).toEqual({
     tls: {},
@@ -64,7 +66,7 @@ test('a token or a password may be in an SSM parameter, and a variable or a file
     [{ MOULT_ETCD_PASSWORD_FILE: join(folder, 'token') }, 'secret-1'],
   ] as const)
     expect(
-      await memberAccess(adoptable.etcd.adoption, {
+      await readMemberAccess(adoptable.etcd.adoption, {
         clients: withParameter,
         environment: { ETCDCTL_USER: 'root', ...where },
       }),
@@ -74,7 +76,7 @@ test('a token or a password may be in an SSM parameter, and a variable or a file
 test('a parameter that cannot be read is named with its variable', async () => {
   const environment = { MOULT_CONSUL_TOKEN_PARAMETER: '/orders/none' };
   await expect(
-    memberAccess(adoptable.consul.adoption, { clients: withParameter, environment }),
+    readMemberAccess(adoptable.consul.adoption, { clients: withParameter, environment }),
   ).rejects.toThrow(
     'MOULT_CONSUL_TOKEN_PARAMETER: the SSM parameter /orders/none cannot be read: there is none.',
   );

@@ -30,28 +30,28 @@ const longest = 1;
  * Reads the operator's certificates and login from the variables that the service names.
  * @throws {CommandFailed} (1) that names the variable whose file or parameter cannot be read.
  */
-export async function memberAccess(
+export async function readMemberAccess(
   variables: Pick<AdoptionSupport, 'login' | 'secrets' | 'tls'>,
   account: Sources,
 ): Promise<MemberAccess> {
-  const tls = variables.tls === undefined ? {} : await tlsOf(variables.tls, account.environment);
+  const tls = variables.tls === undefined ? {} : await readClientTls(variables.tls, account.environment);
   const login = variables.login === undefined ? undefined : await loginOf(variables.login, account);
   return {
     tls,
     ...(login === undefined ? {} : { login }),
     ...(variables.secrets === undefined
       ? {}
-      : { secrets: await secretsOf(variables.secrets, account.environment) }),
+      : { secrets: await readSecrets(variables.secrets, account.environment) }),
   };
 }
 
-async function secretsOf(
+async function readSecrets(
   variables: Readonly<Record<string, string>>,
   environment: Environment,
 ): Promise<ReadonlyMap<string, string>> {
   const secrets = new Map<string, string>();
   for (const [name, source] of Object.entries(variables)) {
-    const value = variable(environment, source) ?? (await fileOf(`${source}_FILE`, environment));
+    const value = variable(environment, source) ?? (await readVariableFile(`${source}_FILE`, environment));
     if (value !== undefined) secrets.set(name, withoutLineEnd(value));
   }
   return secrets;
@@ -74,10 +74,10 @@ export function accessParameter(
   return isElsewhere ? undefined : variable(environment, parameter);
 }
 
-async function tlsOf(variables: Required<ClientTls>, environment: Environment): Promise<ClientTls> {
+async function readClientTls(variables: Required<ClientTls>, environment: Environment): Promise<ClientTls> {
   const tls: { ca?: string; cert?: string; key?: string } = {};
   for (const part of ['ca', 'cert', 'key'] as const) {
-    const text = await fileOf(variables[part], environment);
+    const text = await readVariableFile(variables[part], environment);
     if (text !== undefined) tls[part] = text;
   }
   if ((tls.cert === undefined) === (tls.key === undefined)) return tls;
@@ -87,14 +87,14 @@ async function tlsOf(variables: Required<ClientTls>, environment: Environment): 
 
 async function loginOf(variables: LoginVariables, account: Sources): Promise<MemberAccess['login']> {
   if (variables.user === undefined) {
-    const secret = await secretOf(variables, account);
+    const secret = await readSecret(variables, account);
     return secret === undefined ? undefined : { secret };
   }
   const user = variable(account.environment, variables.user);
   if (user === undefined) return undefined;
   const colon = user.indexOf(':');
   if (colon >= 0) return { user: user.slice(0, colon), secret: user.slice(colon + 1) };
-  const secret = await secretOf(variables, account);
+  const secret = await readSecret(variables, account);
   if (secret !== undefined) return { user, secret };
   throw CommandFailed.of(
     'invalid-input',
@@ -103,12 +103,12 @@ async function loginOf(variables: LoginVariables, account: Sources): Promise<Mem
   );
 }
 
-async function secretOf(
+async function readSecret(
   variables: LoginVariables,
   { clients, environment }: Sources,
 ): Promise<string | undefined> {
   const { value, file, parameter } = variables;
-  const given = variable(environment, value) ?? (await fileOf(file, environment));
+  const given = variable(environment, value) ?? (await readVariableFile(file, environment));
   if (given !== undefined) return withoutLineEnd(given);
   const name = accessParameter(variables, environment);
   if (name === undefined) return undefined;
@@ -129,7 +129,7 @@ function withoutLineEnd(text: string): string {
   return text.replace(/\r?\n$/, '');
 }
 
-async function fileOf(name: string, environment: Environment): Promise<string | undefined> {
+async function readVariableFile(name: string, environment: Environment): Promise<string | undefined> {
   const path = variable(environment, name);
   if (path === undefined) return undefined;
   try {

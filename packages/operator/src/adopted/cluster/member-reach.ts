@@ -1,5 +1,5 @@
 import type { ServiceDriver } from '@moult/rolling-upgrade';
-import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedService } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection, Dial, MemberApi, MemberTiming, ServiceDefinition } from '@moult/service';
 import type { MemberAccess } from './member-access.js';
 
@@ -52,7 +52,7 @@ export function connectionOf(reach: MemberReach): ClusterConnection {
   };
 }
 
-const noMembersSeen: ServiceSeen = { members: [], guard: { kind: 'unread' }, unsafe: [] };
+const emptyObservation: ObservedService = { members: [], guard: { kind: 'unread' }, unsafe: [] };
 
 /**
  * Creates a client that reads the members' health outside a run. A service without its own observer uses its driver, with placeholder rules
@@ -64,6 +64,6 @@ export function memberObserver(
 ): Pick<ServiceDriver, 'look'> {
   return (
     service.observer?.(connection) ??
-    service.driver({ connection, rules: service.rules(noMembersSeen, ''), snapshots: '' })
+    service.driver({ connection, rules: service.rules(emptyObservation, ''), snapshots: '' })
   );
 }

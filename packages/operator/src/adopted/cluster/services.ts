@@ -25,7 +25,7 @@ export interface AdoptableService extends ServiceDefinition {
  * Loads a service by name from `services`. The name may come from the state bucket, so it is never used as a path.
  * @throws {CommandFailed} (1) if the service is unknown, or does not support adoption.
  */
-export async function adoptableService(
+export async function loadAdoptableService(
   services: readonly ServiceEntry[],
   name: string,
 ): Promise<AdoptableService> {
@@ -43,7 +43,7 @@ export async function adoptableService(
  * Loads the services that support adoption. An invalid YAML service description is reported to `skipped` and ignored, so that a draft does
  * not block the clusters of other services.
  */
-export async function adoptableServices(
+export async function loadAdoptableServices(
   services: readonly ServiceEntry[],
   skipped: (line: string) => void = () => undefined,
 ): Promise<readonly AdoptableService[]> {
@@ -75,12 +75,12 @@ export function descriptionSource(
  * @throws {CommandFailed} (1) if the cluster was adopted with the user's own description file and that file is missing. A built-in service
  * is no substitute, because the user's checks may be stricter.
  */
-export async function recordedService(
+export async function loadRecordedService(
   services: readonly ServiceEntry[],
   { service, ownDescription }: { readonly service: string; readonly ownDescription?: true },
 ): Promise<AdoptableService> {
   if (ownDescription === undefined || descriptionSource(services, service).ownDescription)
-    return adoptableService(services, service);
+    return loadAdoptableService(services, service);
   throw CommandFailed.of(
     'not-supported',
     1,

@@ -1,7 +1,7 @@
 import { EtcdRefused } from '@moult/etcd-probe/internal';
 import { expect, test } from 'vitest';
 import { adoptable } from '../../testing/adopted-account.js';
-import { memberFindings, identityFailure, readersOf } from './ask-members.js';
+import { memberFindings, identityFailure, determineReaders } from './ask-members.js';
 
 const asked = { member: 'a', question: '/v3/maintenance/status' };
 const about = { node: 'a', configuration: ['/etc/etcd/etcd.yml'] };
@@ -39,8 +39,8 @@ test('every problem of the members is a refusal; a caution is a warning', () => 
 test('a member that requires a client certificate does not count as open to anonymous reads', async () => {
   const nodes = [{ name: 'a', api: { scheme: 'https', host: '127.0.0.1', port: 2379 } }] as const;
   const reach = { nodes, access: { tls: { ca: 'ca', cert: 'cert', key: 'key' } } };
-  const requiring: Parameters<typeof readersOf>[1] = (_, { tls }) =>
+  const requiring: Parameters<typeof determineReaders>[1] = (_, { tls }) =>
     tls.cert === undefined ? Promise.reject(new Error('certificate required')) : Promise.resolve();
-  expect(await readersOf(reach, requiring)).toBe('with-certificate');
-  expect(await readersOf(reach, () => Promise.resolve())).toBe('everybody');
+  expect(await determineReaders(reach, requiring)).toBe('with-certificate');
+  expect(await determineReaders(reach, () => Promise.resolve())).toBe('everybody');
 });

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedService } from '@moult/rolling-upgrade/internal';
 import type { AdoptionSupport, ClusterHealth } from '@moult/service';
 import { connectionOf, memberObserver, type MemberReach } from '../cluster/member-reach.js';
 import type { AdoptableService } from '../cluster/services.js';
@@ -7,7 +7,7 @@ import type { Finding } from './finding.js';
 import { reasonOf } from './member-api.js';
 
 /** How often the members' health is queried before problems are reported, because the first query may come too soon after an election. */
-const looks = 3;
+const maxObservations = 3;
 const pauseMs = 1_500;
 
 /**
@@ -45,18 +45,18 @@ function accessDenied({ login }: AdoptionSupport, node: string, says: string): F
 export type Readers = 'everybody' | 'with-certificate' | 'who-logs-in' | 'unknown';
 
 /** The members' health, and any problems that make it unsafe to stop a member. */
-export interface MembersAsked {
+export interface MemberFindings {
   readonly members: ClusterHealth['members'];
   readonly readers: Readers;
   readonly findings: readonly Finding[];
 }
 
 /** Queries the members for their health, and for settings that make an upgrade unsafe. */
-export async function askMembers(service: AdoptableService, reach: MemberReach): Promise<MembersAsked> {
+export async function askMembers(service: AdoptableService, reach: MemberReach): Promise<MemberFindings> {
   const { adoption } = service;
   const connection = connectionOf(reach);
   let health = await adoption.health(connection);
-  for (let look = 1; look < looks && health.problems.length > 0; look += 1) {
+  for (let observation = 1; observation < maxObservations && health.problems.length > 0; observation += 1) {
     await sleep(pauseMs);
     health = await adoption.health(connection);
   }
@@ -66,7 +66,9 @@ export async function askMembers(service: AdoptableService, reach: MemberReach):
     readers:
       read === undefined
         ? 'unknown'
-        : await readersOf(reach, (node, access) => read(connectionOf({ ...reach, access }), node, anyKey)),
+        : await determineReaders(reach, (node, access) =>
+            read(connectionOf({ ...reach, access }), node, anyKey),
+          ),
     findings: memberFindings(
       adoption,
       health.problems,
@@ -82,7 +84,7 @@ const anyKey = 'moult/created';
  * Determines which clients can read data, by reading a key without credentials: access control may be on and still allow anonymous reads.
  * If the read succeeds with the operator's client certificate, it is repeated without it.
  */
-export async function readersOf(
+export async function determineReaders(
   { nodes, access: { tls } }: Pick<MemberReach, 'access' | 'nodes'>,
   read: (node: string, access: MemberReach['access']) => Promise<unknown>,
 ): Promise<Readers> {
@@ -107,7 +109,7 @@ export async function readersOf(
 export function memberFindings(
   adoption: AdoptionSupport,
   reasons: readonly string[],
-  { members, unsafe, cautions = [] }: Pick<ServiceSeen, 'cautions' | 'members' | 'unsafe'>,
+  { members, unsafe, cautions = [] }: Pick<ObservedService, 'cautions' | 'members' | 'unsafe'>,
 ): readonly Finding[] {
   // Health checks may be open to anonymous clients, so a member can look healthy and still deny access.
   const shut = members.flatMap(({ node, answer }) =>

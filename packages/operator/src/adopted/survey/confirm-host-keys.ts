@@ -1,4 +1,4 @@
-import { fingerprint, type HostKey, type InstanceSurvey, shownHostKey } from '@moult/aws/internal';
+import { fingerprint, type HostKey, type InstanceSurvey, readPresentedHostKey } from '@moult/aws/internal';
 import type { Account } from '../cluster/account.js';
 import { loginFailure, type Target, withoutKeyPair } from './enter-machine.js';
 import type { Finding } from './finding.js';
@@ -16,7 +16,7 @@ export interface ConfirmedMachine extends UnknownMachine {
 }
 
 /** The login user and the prompt for host keys. */
-export interface KeysAsked {
+export interface HostKeyOptions {
   readonly user: string | null;
   /** Prompts to confirm these fingerprints; null without a terminal. `--yes` does not skip it. */
   readonly confirmKeys: ((lines: readonly string[]) => Promise<boolean>) | null;
@@ -25,7 +25,7 @@ export interface KeysAsked {
 /** Prompts once to confirm the fingerprints of all unknown machines. */
 export async function confirmHostKeys(
   unknown: readonly UnknownMachine[],
-  { confirmKeys, user }: KeysAsked,
+  { confirmKeys, user }: HostKeyOptions,
   account: Pick<Account, 'cloud' | 'interrupts' | 'via'>,
 ): Promise<{ readonly confirmed: readonly ConfirmedMachine[]; readonly findings: readonly Finding[] }> {
   const refused = ({ instance, target }: UnknownMachine): Finding => ({
@@ -39,7 +39,7 @@ export async function confirmHostKeys(
   const shown = await Promise.all(
     unknown.map(({ instance, target }) =>
       // Only the host key is fetched and no login takes place, so any user name works.
-      shownHostKey({ ...target, user: user ?? 'admin' }, account.interrupts.first).then(
+      readPresentedHostKey({ ...target, user: user ?? 'admin' }, account.interrupts.first).then(
         (key): ConfirmedMachine => ({ instance, target, key }),
         (error: unknown) =>
           loginFailure(instance, error instanceof Error ? error : new Error(String(error)), account),

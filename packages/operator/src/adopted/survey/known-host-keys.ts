@@ -14,7 +14,7 @@ type Environment = Readonly<Record<string, string | undefined>>;
  * Looks up a machine's host keys, under any of its addresses, in all `known_hosts` files of the operator's SSH configuration, including hashed entries.
  * Empty without OpenSSH.
  */
-export async function knownHostKeys(
+export async function findKnownHostKeys(
   hosts: readonly string[],
   environment: Environment,
 ): Promise<readonly HostKey[]> {

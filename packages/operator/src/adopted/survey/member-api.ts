@@ -64,7 +64,7 @@ export async function findApi(
       let api: MemberApi = { scheme, ...place };
       let because: string | null = null;
       for (let tried = 0; tried <= namesTried; tried += 1) {
-        because = await answers(service, { ...reach, nodes: [{ name: node, api }] }, node);
+        because = await pingMember(service, { ...reach, nodes: [{ name: node, api }] }, node);
         const name = because === null ? null : nameInCertificate(because);
         if (name === null || name === api.name) break;
         api = { ...api, name };
@@ -80,7 +80,7 @@ export async function findApi(
  * Pings a member's API; returns null if it responds, otherwise the error. No credentials are sent, because a failed login would hide a
  * working API.
  */
-async function answers(
+async function pingMember(
   { adoption }: AdoptableService,
   reach: MemberReach,
   node: string,

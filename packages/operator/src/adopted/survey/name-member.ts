@@ -1,9 +1,9 @@
 import { runScript, type ServerFacts } from '@moult/aws/internal';
 import type { Account } from '../cluster/account.js';
-import { memberAccess } from '../cluster/member-access.js';
+import { readMemberAccess } from '../cluster/member-access.js';
 import { connectionOf, type MemberReach } from '../cluster/member-reach.js';
 import type { MemberNode } from '../cluster/record.js';
-import { type AdoptableService, adoptableService } from '../cluster/services.js';
+import { type AdoptableService, loadAdoptableService } from '../cluster/services.js';
 import { identityFailure } from './ask-members.js';
 import { companionsOf, recordedUser } from './companions.js';
 import type { Finding } from './finding.js';
@@ -38,10 +38,10 @@ export async function nameMember(
   if (server === null || session === undefined || volume === undefined || address === undefined)
     return unnamed;
   const { listens, configuration, mount } = server;
-  const service = await adoptableService(account.services, server.service);
+  const service = await loadAdoptableService(account.services, server.service);
   const { adoption } = service;
   const reach: Omit<MemberReach, 'nodes'> = {
-    access: await memberAccess(adoption, account),
+    access: await readMemberAccess(adoption, account),
     now: () => account.now().getTime(),
     forward: (_, { host, port }) => Promise.resolve(() => session.forward(host, port)),
     run: (_, script) => runScript(session, script),

@@ -1,14 +1,14 @@
-import { hostKeysShown, type InstanceSurvey, type SshSession } from '@moult/aws/internal';
+import { readConsoleHostKeys, type InstanceSurvey, type SshSession } from '@moult/aws/internal';
 import { sshRoute } from '../../account/ssh-route.js';
 import { hostOf } from '../../account/host-of.js';
 import type { Account } from '../cluster/account.js';
 import type { AdoptedCluster } from '../cluster/record.js';
 import { readAllRoots, type RememberedRoot } from '../cluster/root-history.js';
-import { confirmHostKeys, type KeysAsked, type UnknownMachine } from './confirm-host-keys.js';
+import { confirmHostKeys, type HostKeyOptions, type UnknownMachine } from './confirm-host-keys.js';
 import { enterMachine, type KeySource, loginFailure, type Target } from './enter-machine.js';
 import type { Finding } from './finding.js';
 import { instanceLabel } from './instances.js';
-import { knownHostKeys } from './known-host-keys.js';
+import { findKnownHostKeys } from './known-host-keys.js';
 
 /** Default users of Debian, Ubuntu, Amazon Linux and Red Hat, older Debian, and Rocky images. */
 const usualUsers = ['admin', 'ubuntu', 'ec2-user', 'debian', 'rocky'];
@@ -17,7 +17,7 @@ const usualUsers = ['admin', 'ubuntu', 'ec2-user', 'debian', 'rocky'];
 const consoleMs = 30_000;
 
 /** The login options of the command. */
-export interface LoginAsked extends KeysAsked {
+export interface MachineLoginOptions extends HostKeyOptions {
   /** The SSH user; null to try the default users of common distributions. */
   readonly user: string | null;
   readonly reachedAt: AdoptedCluster['login']['reachedAt'];
@@ -42,9 +42,9 @@ export interface Opened {
 export async function openMachines(
   account: Account,
   instances: readonly InstanceSurvey[],
-  asked: LoginAsked,
+  asked: MachineLoginOptions,
 ): Promise<Opened> {
-  const targets = await targetsOf(account, instances, asked);
+  const targets = await resolveTargets(account, instances, asked);
   // A survey also works without access to the state bucket. The keys then need another source.
   const { roots } = await readAllRoots(account).catch(() => ({ roots: [] }));
   const sources = new Map(instances.map((one) => [one.id, sourcesFor(account, one, roots)]));
@@ -75,18 +75,18 @@ export async function openMachines(
   };
 }
 
-async function targetsOf(
+async function resolveTargets(
   account: Account,
   instances: readonly InstanceSurvey[],
-  { reachedAt }: LoginAsked,
+  { reachedAt }: MachineLoginOptions,
 ): Promise<ReadonlyMap<string, Target>> {
   const auth = await account.login(instances[0]?.keyPair ?? null);
-  const way = sshRoute({ ...account, user: '', auth, reachedAt });
-  const addressOf = hostOf(way.reachedAt);
+  const route = sshRoute({ ...account, user: '', auth, reachedAt });
+  const addressOf = hostOf(route.reachedAt);
   return new Map(
     instances.flatMap((instance) => {
       const host = addressOf(instance);
-      const target = { ...way.login, name: instanceLabel(instance) };
+      const target = { ...route.login, name: instanceLabel(instance) };
       return host === undefined ? [] : [[instance.id, { ...target, host }] as const];
     }),
   );
@@ -101,9 +101,9 @@ function sourcesFor(
   const { id, privateAddress, publicAddress } = instance;
   const hosts = [publicAddress, privateAddress].flatMap((one) => one ?? []);
   // Starts reading the console output now, so that the consoles of all instances are read concurrently.
-  const console = hostKeysShown(clients.ec2Reads, id, { deadlineMs: consoleMs }).catch(() => []);
+  const console = readConsoleHostKeys(clients.ec2Reads, id, { deadlineMs: consoleMs }).catch(() => []);
   const pinned = roots.flatMap(({ volume, hostKeys }) => (volume === instance.root ? hostKeys : []));
-  return [() => knownHostKeys(hosts, environment), () => Promise.resolve(pinned), () => console];
+  return [() => findKnownHostKeys(hosts, environment), () => Promise.resolve(pinned), () => console];
 }
 
 function opened(account: Account, instance: InstanceSurvey, entered: Error | SshSession): Opened {

@@ -9,12 +9,12 @@ import {
 } from '@moult/aws/internal';
 import { hasLeader } from '@moult/rolling-upgrade/internal';
 import type { AdoptionSupport, ClusterHealth } from '@moult/service';
-import { noMembersSeen } from '../../rollout/members.js';
+import { emptyObservation } from '../../rollout/members.js';
 import type { Account } from '../cluster/account.js';
-import { memberAccess } from '../cluster/member-access.js';
+import { readMemberAccess } from '../cluster/member-access.js';
 import type { MemberReach } from '../cluster/member-reach.js';
 import type { AdoptedCluster, MemberNode } from '../cluster/record.js';
-import { adoptableServices, descriptionSource } from '../cluster/services.js';
+import { loadAdoptableServices, descriptionSource } from '../cluster/services.js';
 import { askMembers, type Readers } from './ask-members.js';
 import { acceptLosses, type Finding } from './finding.js';
 import { instanceLabel, judgeInstances } from './instances.js';
@@ -22,14 +22,14 @@ import { carriedFiles, type FileOptions, judgeLostFiles } from './lost-files.js'
 import { judgeMachine, type ServiceChoice, type SurveyedMachine, servicesDiffer } from './machines.js';
 import { reasonOf } from './member-api.js';
 import { type NamedMachine, nameMember } from './name-member.js';
-import { type LoginAsked, type OpenMachine, openMachines } from './open-machines.js';
+import { type MachineLoginOptions, type OpenMachine, openMachines } from './open-machines.js';
 
 /** The options of a survey. */
-export interface SurveyAsked extends FileOptions {
+export interface SurveyRequest extends FileOptions {
   readonly meant: InstanceSelection;
   /** The name of the cluster's service; null to detect it. */
   readonly service: string | null;
-  readonly login: LoginAsked;
+  readonly login: MachineLoginOptions;
   /** `to-move`: data on a root volume is not a blocker, because `--move-data` will move it. */
   readonly rootData?: 'to-move';
   /** The names from `--accept-loss`: other servers on the machines, and folders outside the data volume. */
@@ -59,7 +59,7 @@ export interface ClusterSurvey {
  */
 export async function surveyCluster(
   account: Account,
-  asked: SurveyAsked,
+  asked: SurveyRequest,
   logIn: typeof openMachines = openMachines,
 ): Promise<ClusterSurvey> {
   const instances = await surveyInstances(account.clients.ec2Reads, asked.meant);
@@ -101,7 +101,7 @@ export async function surveyCluster(
       findings: [...findings, ...unhealthy],
       members,
       readers,
-      isLeaderless: !hasLeader(service.rules(noMembersSeen, '').traits),
+      isLeaderless: !hasLeader(service.rules(emptyObservation, '').traits),
       loginTerm: service.adoption.login?.term,
       hostKeys: new Map(
         open.flatMap(({ instance, session }) =>
@@ -139,13 +139,13 @@ function buildNode({ member, server }: NamedMachine, clusterUnit: string, option
 async function surveyInside(
   account: Account,
   open: readonly OpenMachine[],
-  { service, rootData, carry = [], acceptedLosses }: SurveyAsked,
+  { service, rootData, carry = [], acceptedLosses }: SurveyRequest,
 ): Promise<{
   readonly machines: readonly SurveyedMachine[];
   readonly known: readonly NamedMachine[];
   readonly findings: readonly Finding[];
 }> {
-  const choice = { services: await adoptableServices(account.services, account.say), wanted: service };
+  const choice = { services: await loadAdoptableServices(account.services, account.say), wanted: service };
   const asked = await Promise.all(open.map((machine) => askMachine(machine, choice, carry)));
   const machines = asked.flatMap((one) => ('machine' in one ? [one] : []));
   const silent = asked.flatMap((one) => ('machine' in one ? [] : [one]));
@@ -218,7 +218,7 @@ async function reachOf(
     units: new Map(
       known.flatMap(({ member, server: { unit } }) => (unit === '' ? [] : [[member.name, unit]])),
     ),
-    access: await memberAccess(adoption, account),
+    access: await readMemberAccess(adoption, account),
     now: () => account.now().getTime(),
     forward: (node, { host, port }) => Promise.resolve(() => sessionOf(node).forward(host, port)),
     run: (node, script) => runScript(sessionOf(node), script),

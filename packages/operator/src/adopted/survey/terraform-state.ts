@@ -5,7 +5,7 @@ import type { Finding } from './finding.js';
 import { instanceLabel } from './instances.js';
 
 /** The cluster's instances in a Terraform state. The state contains secrets, so nothing else is read from it. */
-export interface TerraformSeen {
+export interface TerraformInstances {
   /** Addresses of resources by instance id: `aws_instance.kv["a"]`. */
   readonly instances: ReadonlyMap<string, string>;
   /** Volumes attached by an `aws_volume_attachment`. */
@@ -13,7 +13,7 @@ export interface TerraformSeen {
 }
 
 /** Parses the output of `terraform state pull`. Throws an Error that describes the problem if it is invalid. */
-export function readTerraformState(text: string): TerraformSeen {
+export function readTerraformState(text: string): TerraformInstances {
   let raw: unknown;
   try {
     raw = JSON.parse(text);
@@ -62,7 +62,7 @@ export const ignoreLines: readonly string[] = [
  * volume changes. Pure.
  */
 export function judgeTerraform(
-  { instances: known, attached }: TerraformSeen,
+  { instances: known, attached }: TerraformInstances,
   instances: readonly InstanceSurvey[],
   volumes: readonly string[],
 ): readonly Finding[] {

@@ -7,7 +7,7 @@ import type { ApplicationAccess } from '@moult/service';
 import { consul } from '@moult/consul-probe/service';
 import { account, testSession, description, instances } from '../../testing/test-session.js';
 import { readLoginEntries, recordLoginEvent } from '../logins/login-journal.js';
-import { access } from './access.js';
+import { manageAccess } from './access.js';
 
 const ends = '2027-03-21T12:00:00.000Z';
 
@@ -62,7 +62,7 @@ const yes = { confirm: () => Promise.resolve(true), answer: undefined };
 test('issued credentials are written to a new folder that only its owner can open', async () => {
   const { session, said } = sessionWith(given(true).access);
   const folder = join(session.folder, 'billing');
-  expect(await access(session, request('billing', folder), yes)).toBe(0);
+  expect(await manageAccess(session, request('billing', folder), yes)).toBe(0);
   expect((await stat(folder)).mode & 0o777).toBe(0o700);
   expect((await stat(join(folder, 'key.pem'))).mode & 0o777).toBe(0o600);
   expect(await readFile(join(folder, 'key.pem'), 'utf8')).toBe('key');
@@ -78,7 +78,7 @@ test('the folder ignores itself before any credentials exist', async () => {
   };
   const { session } = sessionWith({ ...service, issue });
   const folder = join(session.folder, 'billing');
-  expect(await access(session, request('billing', folder), yes)).toBe(0);
+  expect(await manageAccess(session, request('billing', folder), yes)).toBe(0);
 });
 
 test('an existing folder is refused, and a refused request leaves no folder', async () => {
@@ -86,9 +86,11 @@ test('an existing folder is refused, and a refused request leaves no folder', as
   const { session } = sessionWith(service);
   const folder = join(session.folder, 'there');
   await mkdir(folder);
-  await expect(access(session, request('billing', folder), yes)).rejects.toThrow('it already exists');
+  await expect(manageAccess(session, request('billing', folder), yes)).rejects.toThrow('it already exists');
   expect(names).toEqual([]);
-  await expect(access(session, request('taken', join(session.folder, 'new')), yes)).rejects.toMatchObject({
+  await expect(
+    manageAccess(session, request('taken', join(session.folder, 'new')), yes),
+  ).rejects.toMatchObject({
     message: 'It is taken.',
     next: 'npx infra-v1 access list',
   });
@@ -105,11 +107,14 @@ test('without authentication, issuing credentials needs confirmation that the ap
     return Promise.resolve(false);
   };
   const folder = join(session.folder, 'billing');
-  expect(await access(session, request('billing', folder), { ...yes, confirm: no })).toBe(1);
+  expect(await manageAccess(session, request('billing', folder), { ...yes, confirm: no })).toBe(1);
   expect(asked).toEqual([expect.stringContaining('billing may read and write everything')]);
   expect(names).toEqual([]);
   const answers: unknown[] = [];
-  await access(session, request('billing', folder), { ...yes, answer: (data) => void answers.push(data) });
+  await manageAccess(session, request('billing', folder), {
+    ...yes,
+    answer: (data) => void answers.push(data),
+  });
   expect(answers).toMatchObject([{ name: 'billing', may: 'read and write everything', ends }]);
   expect(said.join('\n')).not.toContain('keys that begin with');
 });
@@ -123,7 +128,7 @@ test('if the client port is closed, the command that opens it is printed', async
     release: { ...session.release, service: { ...service, client } },
   } as ClusterSession;
   const closed = 'port 8501 is closed. Open it: npx infra-v1 create --clients group';
-  await access(served, request('billing', join(session.folder, 'one')), yes);
+  await manageAccess(served, request('billing', join(session.folder, 'one')), yes);
   expect(said.join('\n')).toContain(closed);
 
   const ports = [{ name: 'https', port: 8501, protocol: 'tcp' }];
@@ -135,13 +140,13 @@ test('if the client port is closed, the command that opens it is printed', async
   const opened = JSON.stringify({ ...state, outputs });
   await session.clients.s3.send(new PutObjectCommand({ ...at, Body: opened }));
   const before = said.length;
-  await access(served, request('billing', join(session.folder, 'two')), yes);
+  await manageAccess(served, request('billing', join(session.folder, 'two')), yes);
   expect(said.slice(before).join('\n')).toMatch(/^billing may(?!.*closed)/s);
 });
 
 test('a service without the access capability is refused', async () => {
   const { session } = testSession(account({}));
-  await expect(access(session, { does: 'list' }, yes)).rejects.toThrow(
+  await expect(manageAccess(session, { does: 'list' }, yes)).rejects.toThrow(
     'consul lacks the capability "access"',
   );
 });
@@ -157,7 +162,7 @@ test('the steps that remain after a revocation are printed with their commands',
       }),
   };
   const { session, said } = sessionWith(service);
-  expect(await access(session, { does: 'end', name: 'orders' }, yes)).toBe(0);
+  expect(await manageAccess(session, { does: 'end', name: 'orders' }, yes)).toBe(0);
   expect(said).toEqual([
     'The machine of orders has a key yet.',
     'Renew it: npx infra-v1 renew-certificates --rpc-tls',
@@ -169,7 +174,7 @@ test('a service that takes no policy refuses one', async () => {
   const { session } = sessionWith(service);
   const asked = request('vault', join(session.folder, 'vault'));
   await expect(
-    access(session, { ...asked, wanted: { ...asked.wanted, policy: 'rules' } }, yes),
+    manageAccess(session, { ...asked, wanted: { ...asked.wanted, policy: 'rules' } }, yes),
   ).rejects.toThrow('takes no policy');
   expect(names).toEqual([]);
 });
@@ -187,7 +192,7 @@ test("an agent's login is recorded too, and a grant that a restore has removed r
     restore: 'restore-1',
     grant: 'its rules',
   });
-  await access(session, request('vault', join(session.folder, 'vault')), yes);
+  await manageAccess(session, request('vault', join(session.folder, 'vault')), yes);
   expect(await readLoginEntries(session)).toMatchObject([
     { kind: 'lost' },
     { login: 'agent' },

@@ -16,7 +16,7 @@ import { columnLines } from '../../render/column-lines.js';
 import { cautionLine } from '../../render/plan-lines.js';
 import { readProvisioned } from '../rollout/provisioned-cluster.js';
 import { openObservedCluster } from '../rollout/open-run.js';
-import { accessContext, allowedOperatorSecrets } from '../session/cluster-secrets.js';
+import { accessContext, openAllowedOperatorSecrets } from '../session/cluster-secrets.js';
 import type { AccessRequest } from './access-request.js';
 import { findFreeFolder, issueIntoNewFolder } from './credentials-folder.js';
 import { isPortOpen } from '../rollout/outputs.js';
@@ -39,7 +39,7 @@ interface At {
 }
 
 /** Issues, lists and revokes application access, or enables authentication. */
-export async function access(
+export async function manageAccess(
   session: ClusterSession,
   request: AccessRequest,
   talk: AccessDialog,
@@ -68,7 +68,7 @@ async function change(
   const { situation, stack } = await readProvisioned(session);
   if (stack === null || situation.kind === 'no-machines') {
     const because = `No cluster runs in ${session.config.environment}.`;
-    throw CommandFailed.of('no-cluster', 4, because, session.typed.other('create'));
+    throw CommandFailed.of('no-cluster', 4, because, session.hints.other('create'));
   }
   await using opened = await openObservedCluster(session, stack);
   const at = { session, given, place: accessContext(secretsOf(session), stack, opened.reach, session.now()) };
@@ -102,12 +102,12 @@ async function issue(
     const { name, may, ends } = issued.grant;
     session.say(isAsked ? `${name} may ${may}` : open);
     for (const caution of issued.cautions ?? []) session.say(cautionLine(caution));
-    const anew = session.typed.other('access', `issue ${name}`);
+    const anew = session.hints.other('access', `issue ${name}`);
     if (ends !== null)
       session.say(`the credentials expire on ${ends.slice(0, 10)}; reissue them before then: ${anew}`);
     else if (issued.isShared !== true)
       session.say(
-        `the credentials do not expire; to revoke them: ${session.typed.other('access', `end ${name}`)}`,
+        `the credentials do not expire; to revoke them: ${session.hints.other('access', `end ${name}`)}`,
       );
     return issued;
   };
@@ -126,12 +126,12 @@ async function issue(
 }
 
 /** Warns if the credentials cannot be used yet because the client port is closed. */
-function sayClosed({ release, say, typed }: ClusterSession, description: ClusterDescription): void {
+function sayClosed({ release, say, hints }: ClusterSession, description: ClusterDescription): void {
   const port = release.service.client?.served?.port;
   if (port === undefined || isPortOpen(description, port)) return;
   const open = isDefined(release)
-    ? `change clients in moult.config.ts, then run ${typed.other('apply')}`
-    : typed.other('create', '--clients group');
+    ? `change clients in moult.config.ts, then run ${hints.other('apply')}`
+    : hints.other('create', '--clients group');
   say(`No application can connect yet, because port ${String(port)} is closed. Open it: ${open}`);
 }
 
@@ -166,9 +166,9 @@ async function end({ session, given, place }: At, name: string): Promise<ExitCod
 }
 
 /** Prints the steps that the operator still has to take, each with its command. */
-function saySteps({ say, typed }: ClusterSession, steps: readonly AccessStep[] = []): void {
+function saySteps({ say, hints }: ClusterSession, steps: readonly AccessStep[] = []): void {
   for (const { says, next } of steps)
-    say(next === undefined ? says : `${says}: ${typed.other(next.command, next.args)}`);
+    say(next === undefined ? says : `${says}: ${hints.other(next.command, next.args)}`);
 }
 
 async function enable({ session, given, place }: At, { confirm }: AccessDialog): Promise<ExitCode> {
@@ -190,19 +190,19 @@ async function enable({ session, given, place }: At, { confirm }: AccessDialog):
 export async function readGrants(session: ClusterSession): Promise<readonly AccessGrant[]> {
   const given = session.release.service.access;
   if (given === undefined) return [];
-  const operators = await allowedOperatorSecrets(secretsOf(session));
+  const operators = await openAllowedOperatorSecrets(secretsOf(session));
   return operators === undefined ? [] : given.list(operators);
 }
 
 /** The error for a refused access request. */
 export function accessFailure(
-  { typed }: Pick<ClusterSession, 'typed'>,
+  { hints }: Pick<ClusterSession, 'hints'>,
   { because, next }: AccessRefused,
 ): CommandFailed {
   return CommandFailed.of(
     'access-refused',
     4,
     because,
-    next === undefined ? undefined : typed.other(next.command, next.args),
+    next === undefined ? undefined : hints.other(next.command, next.args),
   );
 }

@@ -9,7 +9,7 @@ import type { AwsAnswers } from '../../testing/aws-clients.js';
 import { fakeTerraform } from '../../testing/fake-terraform.js';
 import { clusterTags, type RecordedSession, recordedSession } from '../../testing/recorded-session.js';
 import { refuseOtherService } from '../session/cluster-owner.js';
-import { typedOptions } from '../session/typed-options.js';
+import { selectHintOptions } from '../session/hint-options.js';
 import { withSessionOptions } from '../session/with-session.js';
 import { applyStack } from '../rollout/apply-stack.js';
 import { destroy } from './destroy.js';
@@ -60,8 +60,8 @@ test('the longest name fits the limits of IAM and of tags', () => {
 
 test('printed commands repeat the name, from a flag or from a variable', () => {
   const hint = (options: Record<string, string>): string => {
-    const typed = typedOptions({ args: [], environment: { MOULT_CLUSTER: 'billing' }, options });
-    return commandHints('infra-v1', 'create', 'bin', typed).other('destroy');
+    const flags = selectHintOptions({ args: [], environment: { MOULT_CLUSTER: 'billing' }, options });
+    return commandHints('infra-v1', 'create', 'bin', flags).other('destroy');
   };
   expect(hint({ cluster: 'orders' })).toBe('npx infra-v1 destroy --cluster orders');
   expect(hint({})).toBe('MOULT_CLUSTER=billing npx infra-v1 destroy');

@@ -9,7 +9,7 @@ import {
   splitForDestroy,
 } from './cluster-resources.js';
 
-const thing = (kind: Resource['kind'], id: string, node?: string): Resource => ({
+const buildResource = (kind: Resource['kind'], id: string, node?: string): Resource => ({
   kind,
   id,
   environment: 'prod',
@@ -21,12 +21,12 @@ const thing = (kind: Resource['kind'], id: string, node?: string): Resource => (
 });
 
 const remains: ClusterResources = {
-  things: [
-    thing('instance', 'i-1', 'consul-1'),
-    thing('volume', 'vol-1', 'consul-1'),
-    thing('volume', 'vol-root'),
-    thing('snapshot', 'snap-1', 'consul-1'),
-    thing('vpc', 'vpc-1'),
+  resources: [
+    buildResource('instance', 'i-1', 'consul-1'),
+    buildResource('volume', 'vol-1', 'consul-1'),
+    buildResource('volume', 'vol-root'),
+    buildResource('snapshot', 'snap-1', 'consul-1'),
+    buildResource('vpc', 'vpc-1'),
   ],
   roles: ['prod-consul'],
   secrets: ['consul/gossip-key'],
@@ -43,8 +43,8 @@ test('data volumes, snapshots and secrets are kept unless data is deleted', () =
 });
 
 test("an environment's key pair is removed with its last cluster", () => {
-  const key = { ...thing('key-pair', 'test-1'), cluster: undefined };
-  const shownStill = thing('vpc', 'vpc-1');
+  const key = { ...buildResource('key-pair', 'test-1'), cluster: undefined };
+  const shownStill = buildResource('vpc', 'vpc-1');
   expect(orphanedKeys([shownStill, key], 'consul')).toEqual([key]);
   expect(orphanedKeys([{ ...shownStill, cluster: 'etcd' }, key], 'consul')).toEqual([]);
 });
@@ -67,7 +67,7 @@ test('resources to remove are listed by kind', () => {
 });
 
 test('an environment is empty only when its S3 objects are gone too', () => {
-  const gone: ClusterResources = { ...remains, things: [], roles: [], secrets: [] };
+  const gone: ClusterResources = { ...remains, resources: [], roles: [], secrets: [] };
   expect(resourceLines(gone)).toEqual([
     'object terraform/prod/consul',
     'object moult/prod/consul/lease.json',

@@ -7,7 +7,7 @@ import {
   type Resource,
 } from '@moult/aws/internal';
 import { findClusterRoles } from '../stack/cluster-roles.js';
-import { strayStates } from '../stack/stray-states.js';
+import { findStrayStates } from '../stack/stray-states.js';
 
 /** One cluster of an environment, or all of them (`null`). */
 export interface ResourceScope {
@@ -17,7 +17,7 @@ export interface ResourceScope {
 
 /** All resources of a cluster or an environment. */
 export interface ClusterResources {
-  readonly things: readonly Resource[];
+  readonly resources: readonly Resource[];
   /** Names of roles and instance profiles of this region. */
   readonly roles: readonly string[];
   /** IAM roles whose region is unknown, which are therefore not removed. */
@@ -39,16 +39,16 @@ export async function listClusterResources(
     cluster === null || (one.cluster === cluster && one.backup === undefined);
   const below = (folder: string): Promise<readonly string[]> =>
     listObjects(clients.s3, { bucket, prefix: `${folder}/${environment}/${cluster ?? ''}` });
-  const [things, roles, secrets, states, records, strays] = await Promise.all([
+  const [resources, roles, secrets, states, records, strays] = await Promise.all([
     listResources(clients.ec2Reads, environment),
     findClusterRoles(clients, { environment, cluster }),
-    secretsOf(clients, { environment, cluster }),
+    listSecretNames(clients, { environment, cluster }),
     below('terraform'),
     below('moult'),
-    strayStates(clients.s3, { bucket, environment, cluster }),
+    findStrayStates(clients.s3, { bucket, environment, cluster }),
   ]);
   return {
-    things: things.filter(isOurs),
+    resources: resources.filter(isOurs),
     roles: roles.own.map(({ name }) => name),
     unplacedRoles: roles.unplaced,
     secrets,
@@ -59,7 +59,7 @@ export async function listClusterResources(
   };
 }
 
-async function secretsOf(
+async function listSecretNames(
   { ssm }: Clients,
   { environment, cluster }: ResourceScope,
 ): Promise<readonly string[]> {
@@ -97,24 +97,24 @@ export function holdsData({ kind, node }: Pick<Resource, 'kind' | 'node'>): bool
 }
 
 /** The key pairs that an environment no longer needs once the cluster `gone` is destroyed. Pure. */
-export function orphanedKeys(things: readonly Resource[], gone: string): readonly Resource[] {
+export function orphanedKeys(resources: readonly Resource[], gone: string): readonly Resource[] {
   // A key pair is in use only if another cluster has resources. The destroyed cluster's are ignored, because EC2 keeps listing them for a
   // while.
-  const isUsed = things.some(({ cluster }) => cluster !== undefined && cluster !== gone);
-  return isUsed ? [] : things.filter(({ kind }) => kind === 'key-pair');
+  const isUsed = resources.some(({ cluster }) => cluster !== undefined && cluster !== gone);
+  return isUsed ? [] : resources.filter(({ kind }) => kind === 'key-pair');
 }
 
 /** The resources that a destroy removes and keeps, for the confirmation prompt. Pure. */
 export function splitForDestroy(
-  { things, roles, secrets }: ClusterResources,
+  { resources, roles, secrets }: ClusterResources,
   deleteData: boolean,
 ): { readonly going: readonly string[]; readonly staying: readonly string[] } {
   const isGoing = (one: Resource): boolean => deleteData || !holdsData(one);
   const keys = secrets.filter((name) => !isOutput(name)).map((name) => `secret ${name}`);
-  const kept = things.filter((one) => !isGoing(one)).map(named);
+  const kept = resources.filter((one) => !isGoing(one)).map(named);
   return {
     going: [
-      ...things.filter(isGoing).map(named),
+      ...resources.filter(isGoing).map(named),
       ...roles.map((name) => `role ${name}`),
       ...secrets.filter(isOutput).map((name) => `parameter ${name}`),
       ...(deleteData ? keys : []),

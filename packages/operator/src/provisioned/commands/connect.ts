@@ -6,7 +6,7 @@ import { type ClusterSession, stateLocation, clusterId, secretsOf } from '../ses
 import { openObservedCluster } from '../rollout/open-run.js';
 import { accessContext } from '../session/cluster-secrets.js';
 import { withTunnel, type ConnectRequest } from '../../tunnel/with-tunnel.js';
-import { dialMember, leaderPosition } from '../../tunnel/dial-member.js';
+import { dialMember, findLeaderPosition } from '../../tunnel/dial-member.js';
 
 /** How many times `connect` waits for the SSH login, a few seconds each. Through a bastion, the first login takes longer than one attempt. */
 const tries = 5;
@@ -19,7 +19,7 @@ export async function connect(
   session: ClusterSession,
   request: Omit<ConnectRequest, 'say' | 'stop'>,
 ): Promise<number> {
-  const { release, clients, typed, say, interrupts } = session;
+  const { release, clients, hints, say, interrupts } = session;
   const { name } = release.service;
   const client = requireCapability(release.service, 'client');
   if (request.page === 'shown' && client.page === undefined)
@@ -27,18 +27,18 @@ export async function connect(
   const { environment, cluster } = clusterId(session);
   const description = (await readStackState(clients.s3, stateLocation(session)))?.lastKnown ?? null;
   if (description === null)
-    throw CommandFailed.of('no-cluster', 1, `There is no cluster in ${environment}.`, typed.other('create'));
+    throw CommandFailed.of('no-cluster', 1, `There is no cluster in ${environment}.`, hints.other('create'));
   await using opened = await openObservedCluster(session, description);
   const { reach } = opened;
-  await enter(reach, { port: client.port, description, next: typed.other('status') });
+  await enter(reach, { port: client.port, description, next: hints.other('status') });
   const members = reach.nodes.map((node) => dialMember(() => reach.forward(node, client.port)));
   const reached = {
     name: `${environment}/${cluster}`,
     client,
     members,
-    findLeader: () => leaderPosition(opened.eyes.driver, reach.nodes),
-    secrets: await secretsFor(session, description, reach),
-    shell: typed.other('connect', '-- "$SHELL"'),
+    findLeader: () => findLeaderPosition(opened.observationPorts.driver, reach.nodes),
+    secrets: await readClientSecrets(session, description, reach),
+    shell: hints.other('connect', '-- "$SHELL"'),
   };
   return await withTunnel(reached, { ...request, say, stop: interrupts.first });
 }
@@ -47,7 +47,7 @@ export async function connect(
  * Reads the secrets for the user's client. Passwords are included only if authentication is on, because the service would otherwise reject
  * them.
  */
-async function secretsFor(
+async function readClientSecrets(
   session: ClusterSession,
   description: ClusterDescription,
   reach: ClusterConnection,

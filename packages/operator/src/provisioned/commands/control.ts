@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { Fact } from '@moult/rolling-upgrade/internal';
 import type { ExitCode } from '@moult/service';
 import { findBlocker } from '../../operations/admit.js';
-import { currentRun, journalOf, runUnderWay } from '../../operations/current-run.js';
+import { observeCurrentRun, journalOf, runUnderWay } from '../../operations/current-run.js';
 import { chooseStep, formatStep } from '../../operations/next-step.js';
 import type { Operation } from '../../operations/operation.js';
 import { readUnfinished } from '../../operations/unfinished.js';
@@ -55,12 +55,12 @@ export async function control(
  */
 async function abandonRun(session: ClusterSession, request: ControlRequest): Promise<void> {
   const records = recordsOf(session);
-  const before = await currentRun(records);
+  const before = await observeCurrentRun(records);
   const run = runUnderWay(before)?.run;
   if (run === undefined) return;
   const journal = journalOf(records, run);
   if (before.progress.phase.kind !== 'aborting') await recordControl(runnerOf(session), journal, request);
-  const { entries, progress } = await currentRun(records);
+  const { entries, progress } = await observeCurrentRun(records);
   const left = Object.entries(progress.subjects).flatMap(([node, { stage }]) =>
     stage === 'out' ? [node] : [],
   );
@@ -85,6 +85,6 @@ async function abandonRun(session: ClusterSession, request: ControlRequest): Pro
 function reportAbandoned(session: ClusterSession, restore: Operation): ExitCode {
   const step = chooseStep(restore, assignCommand(session, 'read').operations.request, [restore]);
   const lines = ['aborted without starting a member, because a restore is unfinished.'];
-  reportOutcome(session, { lines, reasons: ['aborted'], next: formatStep(step, session.typed) });
+  reportOutcome(session, { lines, reasons: ['aborted'], next: formatStep(step, session.hints) });
   return 3;
 }

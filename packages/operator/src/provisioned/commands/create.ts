@@ -50,7 +50,7 @@ export async function create(
   else {
     await checkAccount(accountCheckOf(session), read.stack, session.say);
     // Even a new cluster is checked for an image without authentication, because it may reuse data and secrets left from a destroyed one.
-    await refuseWeakerAccess(secretsOf(session), session.release, session.typed);
+    await refuseWeakerAccess(secretsOf(session), session.release, session.hints);
     await chooseSpec(session, read.stack);
   }
   const applied = await applyStackWithSecrets(session, stackRequest);

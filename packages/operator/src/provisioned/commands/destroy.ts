@@ -1,8 +1,8 @@
 import {
   detachPolicies,
   listResources,
-  foreignResourcesInVpc,
-  foreignUsersOfGroups,
+  listForeignResourcesInVpc,
+  listForeignUsersOfGroups,
   removeInstanceRole,
   removeResource,
   S3CurrentRun,
@@ -78,7 +78,7 @@ export async function destroy(given: ClusterSession, request: DestroyRequest): P
     session.say(`nothing to destroy: ${label} has no resources to remove`);
     return 0;
   }
-  await refuseForeignResources(session, remains.things);
+  await refuseForeignResources(session, remains.resources);
   if (!(await request.confirm(`Destroy ${label}?`))) return reportDeclined(session);
   await session.interrupts.until('before the next resource is removed', () =>
     withClusterLease(session, (leased) => takeDown(leased, deleteData)),
@@ -99,35 +99,38 @@ async function admitDestroy(given: ClusterSession, deleteData: boolean): Promise
  * Refuses to destroy a cluster whose VPC holds foreign resources: Terraform would fail on the subnet after the instances are gone.
  * @throws {CommandFailed} (4) naming each resource.
  */
-async function refuseForeignResources(session: ClusterSession, things: readonly Resource[]): Promise<void> {
+async function refuseForeignResources(
+  session: ClusterSession,
+  resources: readonly Resource[],
+): Promise<void> {
   const state = await readCurrentStackState(session);
   const owner = { ...clusterId(session), own: state?.ids ?? new Set<string>() };
-  for (const { id } of things.filter(({ kind }) => kind === 'vpc')) {
-    const others = await foreignResourcesInVpc(session.clients.ec2Reads, id, owner);
+  for (const { id } of resources.filter(({ kind }) => kind === 'vpc')) {
+    const others = await listForeignResourcesInVpc(session.clients.ec2Reads, id, owner);
     if (others.length === 0) continue;
     throw CommandFailed.of(
       'vpc-in-use',
       4,
       `${id} contains resources that do not belong to this cluster: ${others.join(', ')}. AWS cannot delete a VPC that is in use: remove them first. Nothing was changed.`,
-      session.typed.again,
+      session.hints.again,
     );
   }
-  if (things.some(({ kind }) => kind === 'vpc')) return;
+  if (resources.some(({ kind }) => kind === 'vpc')) return;
   // In an existing VPC, only the cluster's own security groups are removed.
-  const groups = things.filter(({ kind }) => kind === 'security-group').map(({ id }) => id);
-  const users = await foreignUsersOfGroups(session.clients.ec2Reads, groups, owner);
+  const groups = resources.filter(({ kind }) => kind === 'security-group').map(({ id }) => id);
+  const users = await listForeignUsersOfGroups(session.clients.ec2Reads, groups, owner);
   if (users.length === 0) return;
   throw CommandFailed.of(
     'security-group-in-use',
     4,
     `${users.join(', ')} ${users.length === 1 ? 'uses' : 'use'} a security group of this cluster (${groups.join(', ')}). AWS cannot delete a security group that is in use: detach it first. Nothing was changed.`,
-    session.typed.again,
+    session.hints.again,
   );
 }
 
 async function takeDown(leased: LeasedSession, deleteData: boolean): Promise<void> {
   const { session, signals } = leased;
-  await refuseRunningTerraform(recordsOf(session), session.typed);
+  await refuseRunningTerraform(recordsOf(session), session.hints);
   const state = await readCurrentStackState(session);
   if (state?.lastKnown == null) await terminateInstances(session, signals.leave);
   else await destroyStack(leased, { state, description: state.lastKnown, deleteData });
@@ -234,12 +237,12 @@ async function removeRest(session: ClusterSession, deleteData: boolean, signal: 
     await unclaimCluster(recordsOf(session));
     return;
   }
-  const { things, roles, secrets, unplacedRoles = [] } = await listOwnResources(session);
+  const { resources, roles, secrets, unplacedRoles = [] } = await listOwnResources(session);
   // Deletes the SSM outputs only if any exist, because older IAM policies do not allow that call.
   if (secrets.some(isOutput)) await secretsOf(session).outputs.deleteAll();
-  for (const thing of things.filter((one) => !holdsData(one))) {
-    say(`removing ${thing.kind} ${thing.id}`);
-    await removeResource(clients.ec2Reads, thing, signal);
+  for (const resource of resources.filter((one) => !holdsData(one))) {
+    say(`removing ${resource.kind} ${resource.id}`);
+    await removeResource(clients.ec2Reads, resource, signal);
   }
   for (const name of roles) {
     say(`removing role ${name}`);
@@ -252,8 +255,8 @@ async function removeRest(session: ClusterSession, deleteData: boolean, signal: 
 async function removeKeys(session: ClusterSession, signal: AbortSignal): Promise<void> {
   const { clients, say } = session;
   const { environment, cluster } = clusterId(session);
-  const things = await listResources(clients.ec2Reads, environment);
-  for (const key of orphanedKeys(things, cluster)) {
+  const resources = await listResources(clients.ec2Reads, environment);
+  for (const key of orphanedKeys(resources, cluster)) {
     say(`removing ${key.kind} ${key.id}`);
     await removeResource(clients.ec2Reads, key, signal);
   }
@@ -284,7 +287,7 @@ async function sayKept(session: ClusterSession, deleteData: boolean): Promise<vo
   if (deleteData) {
     session.say(`${label} is gone, data included`);
     if (session.release.service.backup !== undefined)
-      session.say(`its backups and their images, if any, are kept: ${session.typed.other('backup', 'list')}`);
+      session.say(`its backups and their images, if any, are kept: ${session.hints.other('backup', 'list')}`);
     return;
   }
   const { staying } = splitForDestroy(await listOwnResources(session), false);

@@ -55,14 +55,14 @@ function httpAccount(): { readonly options: SessionOptions; readonly writes: rea
   };
   const credentials = { accessKeyId: 'test', secretAccessKey: 'test' };
   const client = { region: 'us-east-1', credentials, requestHandler: { handle } };
-  const { config, release, say, interrupts, typed } = recordedSession().session;
+  const { config, release, say, interrupts, hints } = recordedSession().session;
   const cloud = { kind: 'aws', client, env: {}, backend: [] } as const;
   const home = mkdtempSync(join(tmpdir(), 'moult-'));
   onTestFinished(() => rmSync(home, { recursive: true }));
   // A session looks for issued credentials in the working folder.
   const cwd = vi.spyOn(process, 'cwd').mockReturnValue(home);
   onTestFinished(() => cwd.mockRestore());
-  return { options: { config, release, say, interrupts, typed, cloud, home, environment: {} }, writes };
+  return { options: { config, release, say, interrupts, hints, cloud, home, environment: {} }, writes };
 }
 
 test('a dry run of the sweep command lists the expired environments and deletes nothing', async () => {
@@ -127,5 +127,5 @@ test('the cluster of a throwaway environment has its service’s name, also in p
   const config = { ...options.config, cluster: 'orders' };
   const { session } = await openThrowaway({ ...options, config }, 1_000, 'test-1');
   expect(session.folder).toMatch(/test-1.consul$/);
-  expect(session.typed.other('destroy')).toContain('--cluster consul');
+  expect(session.hints.other('destroy')).toContain('--cluster consul');
 });

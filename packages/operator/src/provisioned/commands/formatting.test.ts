@@ -32,11 +32,11 @@ function withVolumes() {
   });
 }
 
-function clusterThatIs(kind: string, { typed }: ReturnType<typeof withVolumes>['session']) {
+function clusterThatIs(kind: string, { hints }: ReturnType<typeof withVolumes>['session']) {
   const nodes = description.nodes.map(({ volumeId }) => ({ volume: volumeId }));
   return {
     situation: { kind, releases: [], record: { release: 'infra-v1', intent: 'create' } },
-    context: { release: 'infra-v1', environment: 'prod', typed },
+    context: { release: 'infra-v1', environment: 'prod', hints },
     last: { pointer: { record: null }, progress: { plan: { nodes }, phase: { kind } } },
     records: recordsOf(recordedSession().session),
     runner: {},

@@ -49,7 +49,7 @@ test.each([
   const { repair } = await describeCluster(
     { ...session, release: { ...session.release, service } },
     description,
-    { eyes: ports },
+    { observationPorts: ports },
   );
   expect(repair?.problems.join().includes('superuser-password')).toBe(isNamed);
   expect(repair?.next === 'npx infra-v1 plan').toBe(isNamed);

@@ -9,7 +9,7 @@ import { type Outputs, outputLines, readOutputs } from '../rollout/outputs.js';
 import { readPublishedStack } from '../rollout/published-nodes.js';
 
 /** Prints the cluster's outputs for other stacks and applications. Changes nothing. */
-export async function outputs(
+export async function printOutputs(
   session: ClusterSession,
   answer: (outputs: Outputs) => void,
 ): Promise<ExitCode> {
@@ -19,7 +19,7 @@ export async function outputs(
       'no-cluster',
       1,
       `There is no cluster in ${clusterLabel(session.config)}.`,
-      session.typed.other('create'),
+      session.hints.other('create'),
     );
   }
   const found = await readOutputs(
@@ -27,7 +27,7 @@ export async function outputs(
     await readPublishedStack(session, description),
     session.release.service,
   );
-  for (const line of outputLines(found, session.typed)) session.say(line);
+  for (const line of outputLines(found, session.hints)) session.say(line);
   answer(found);
   return 0;
 }

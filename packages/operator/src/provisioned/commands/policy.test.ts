@@ -1,7 +1,7 @@
 import type { PolicyDocument } from '@moult/aws/internal';
 import { expect, test } from 'vitest';
 import type { SessionOptions } from '../session/open-session.js';
-import { policy } from './policy.js';
+import { printPolicy } from './policy.js';
 
 /** Runs the command without AWS credentials, and returns the policy and the messages. */
 async function printed(
@@ -18,7 +18,7 @@ async function printed(
     say: (line: string) => void said.push(line),
   } as unknown as SessionOptions;
   const answer = (one: PolicyDocument): void => void answers.push(one);
-  await policy(parts, { answer, part, ...(account === undefined ? {} : { account }) });
+  await printPolicy(parts, { answer, part, ...(account === undefined ? {} : { account }) });
   return {
     resources: answers.flatMap(({ Statement }) => Statement.flatMap(({ Resource }) => Resource)),
     said,

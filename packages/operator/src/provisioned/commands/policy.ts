@@ -1,6 +1,6 @@
 import { newClients, operatorPolicy } from '@moult/aws';
 import {
-  callerIdentity,
+  readCallerIdentity,
   closeClients,
   findSubnets,
   type PolicyDocument,
@@ -28,7 +28,7 @@ export interface PolicyRequest {
  * Prints the least-privilege IAM policy for an operator of the cluster. Needs neither a cluster nor credentials.
  * @throws {CommandFailed} if the account or the part is invalid, or the whole policy is too large for IAM.
  */
-export async function policy(
+export async function printPolicy(
   parts: Pick<SessionOptions, 'checks' | 'config' | 'release' | 'cloud' | 'say'>,
   { account: given, part, answer }: PolicyRequest,
 ): Promise<ExitCode> {
@@ -39,9 +39,9 @@ export async function policy(
       1,
       `--account: ${given} is not an AWS account ID: it must be twelve digits.`,
     );
-  const account = given ?? (await accountOf(parts));
+  const account = given ?? (await findAccount(parts));
   const { region, environment, keyPair, stateBucket = defaultStateBucket(account, region) } = config;
-  const inside = networkScope(config, null, await vpcOf(parts));
+  const inside = networkScope(config, null, await findVpc(parts));
   const scope = {
     account,
     region,
@@ -65,7 +65,7 @@ export async function policy(
 }
 
 /** The VPC of the configured subnets, or the ARN wildcard `*` if it cannot be read. */
-async function vpcOf({ cloud, config }: Pick<SessionOptions, 'cloud' | 'config'>): Promise<string> {
+async function findVpc({ cloud, config }: Pick<SessionOptions, 'cloud' | 'config'>): Promise<string> {
   if (config.subnets === undefined) return '*';
   const clients = newClients(cloud.client);
   try {
@@ -79,10 +79,10 @@ async function vpcOf({ cloud, config }: Pick<SessionOptions, 'cloud' | 'config'>
 }
 
 /** The account of the credentials, or the ARN wildcard `*` without credentials. */
-async function accountOf({ cloud, say }: Pick<SessionOptions, 'cloud' | 'say'>): Promise<string> {
+async function findAccount({ cloud, say }: Pick<SessionOptions, 'cloud' | 'say'>): Promise<string> {
   const clients = newClients(cloud.client);
   try {
-    return (await callerIdentity(clients.sts)).account;
+    return (await readCallerIdentity(clients.sts)).account;
   } catch {
     say('No AWS credentials were found, so the policy has * as the account ID. Set it with --account.');
     return '*';

@@ -1,5 +1,11 @@
 import { newClients } from '@moult/aws';
-import { availableZones, callerIdentity, type Clients, closeClients, newestBase } from '@moult/aws/internal';
+import {
+  listAvailableZones,
+  readCallerIdentity,
+  type Clients,
+  closeClients,
+  findNewestBase,
+} from '@moult/aws/internal';
 import type { ExitCode } from '@moult/service';
 import { chooseImage } from '../session/choose-image.js';
 import { readStackState } from '../session/stack-state.js';
@@ -41,7 +47,7 @@ export async function runPreflightChecks(
 ): Promise<readonly Finding[]> {
   const { config, cloud, environment } = parts;
   if (cloud.notice !== undefined) parts.say(cloud.notice);
-  const identity = await callerIdentity(clients.sts).catch((error: unknown) =>
+  const identity = await readCallerIdentity(clients.sts).catch((error: unknown) =>
     credentialsFailed(error, cloud),
   );
   if (identity instanceof Error) {
@@ -71,28 +77,28 @@ export async function runPreflightChecks(
         clients.ec2Reads,
         parts.release,
         named,
-        parts.typed,
+        parts.hints,
       );
       const says = `${image.name} ${image.version} (${image.id}), ${parts.release.service.name} ${serviceVersion}`;
       return { subject: 'image', state: 'fine', says };
     }),
     runCheck('instance type', async () => {
-      const image = await chooseImage(clients.ec2Reads, parts.release, named, parts.typed).catch(() => null);
+      const image = await chooseImage(clients.ec2Reads, parts.release, named, parts.hints).catch(() => null);
       const architecture = image?.architecture ?? null;
       const { instanceType: type } = need;
       const seen = await createInstanceTypeLookup(clients, parts.say)(type);
-      const available = await availableZones(clients.ec2Reads);
+      const available = await listAvailableZones(clients.ec2Reads);
       const zones = chooseZonesForType(
         { name: type, zones: config.zones ?? null, architecture },
         seen,
         available,
-        parts.typed,
+        parts.hints,
       );
       return { subject: 'instance type', state: 'fine', says: `${type} in ${zones.join(', ')}` };
     }),
     runCheck('base image', async () => {
       const { baseImage = 'debian-12-amd64-*', image } = parts.release;
-      const found = await newestBase(clients.ec2Reads, baseImage, new Date());
+      const found = await findNewestBase(clients.ec2Reads, baseImage, new Date());
       if (found !== null) {
         const since = found.deprecated === null ? '' : `, deprecated since ${found.deprecated.slice(0, 10)}`;
         return { subject: 'base image', state: 'fine', says: `${found.name}${since}` };

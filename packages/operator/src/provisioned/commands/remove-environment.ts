@@ -11,7 +11,7 @@ import {
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { listRecords } from '../../operations/records.js';
 import { unplacedLines } from '../stack/cluster-roles.js';
-import { strayStates } from '../stack/stray-states.js';
+import { findStrayStates } from '../stack/stray-states.js';
 import { type ClusterResources, listClusterResources } from './cluster-resources.js';
 
 /** The cluster or environment to remove completely. */
@@ -31,9 +31,9 @@ export async function removeEnvironment(target: RemovalTarget): Promise<void> {
   // Tagged EC2 resources are removed last, so that `sweep` still finds the environment if this command is killed.
   await removeSecrets(target, remains);
   await removeRecords(target);
-  await removeInstances(target, remains.things);
+  await removeInstances(target, remains.resources);
   // The resources are listed again, because volumes can be deleted only now that their instances are gone.
-  await removeResources(target, (await listClusterResources(target, target)).things);
+  await removeResources(target, (await listClusterResources(target, target)).resources);
   for (const name of remains.roles) await removeInstanceRole(target.clients.iam, name);
   for (const line of unplacedLines(remains.unplacedRoles ?? [])) target.say(line);
 }
@@ -49,22 +49,22 @@ async function removeSecrets(
 /** Terminates the instances in parallel, because each call waits for its instance to shut down. */
 async function removeInstances(
   { clients, signal }: RemovalTarget,
-  things: readonly Resource[],
+  resources: readonly Resource[],
 ): Promise<void> {
-  const instances = things.filter(({ kind }) => kind === 'instance');
+  const instances = resources.filter(({ kind }) => kind === 'instance');
   await Promise.all(instances.map((one) => removeResource(clients.ec2Reads, one, signal)));
 }
 
 async function removeResources(
   { clients, say, signal }: RemovalTarget,
-  things: readonly Resource[],
+  resources: readonly Resource[],
 ): Promise<void> {
-  const groups = things.filter(({ kind }) => kind === 'security-group').map(({ id }) => id);
+  const groups = resources.filter(({ kind }) => kind === 'security-group').map(({ id }) => id);
   await unlinkSecurityGroups(clients.ec2Reads, groups);
-  for (const thing of things) {
+  for (const resource of resources) {
     signal.throwIfAborted();
-    say(`removing ${thing.kind} ${thing.id}`);
-    await removeResource(clients.ec2Reads, thing, signal);
+    say(`removing ${resource.kind} ${resource.id}`);
+    await removeResource(clients.ec2Reads, resource, signal);
   }
 }
 
@@ -86,7 +86,7 @@ async function removeRecords({
   const names = cluster === null ? [states] : [`${states}${cluster}.tflock`];
   for (const prefix of names) await removeObjects(clients.s3, { bucket, prefix });
   if (cluster !== null) await removeObject(clients.s3, { bucket, key: `${states}${cluster}` });
-  for (const { key } of await strayStates(clients.s3, { bucket, environment, cluster })) {
+  for (const { key } of await findStrayStates(clients.s3, { bucket, environment, cluster })) {
     // A state file under an unexpected key is reported and kept if it cannot be deleted, because the IAM policy may cover only the
     // cluster's own state.
     await removeObject(clients.s3, { bucket, key }).catch((error: unknown) => {

@@ -11,7 +11,7 @@ import {
 } from '../../operations/secrets-note.js';
 import { type RenewalDirection, writeSecrets } from './write-secrets.js';
 import { account, testSession } from '../../testing/test-session.js';
-import { inStages, renewCertificates } from './renew-certificates.js';
+import { rotateInStages, renewCertificates } from './renew-certificates.js';
 import { recordsOf } from '../session/cluster-session.js';
 
 const order = [null, 'prepared', 'a', 'b', 'clean-up', null];
@@ -31,16 +31,16 @@ function renewalOf(steps: string[], killedAt = Infinity): Rotation {
   };
 }
 
-const groundHere = () => {
+const createSession = () => {
   const { session, said } = testSession(account({}));
   return { session: { ...session, interrupts: neverInterrupted() }, said };
 };
 
 test('a stage is written only once every node has the previous one, and each gets its own edition', async () => {
-  const { session } = groundHere();
+  const { session } = createSession();
   const story: string[] = [];
   const renewal = renewalOf(story);
-  const code = await inStages(await readSecretsNote(recordsOf(session)), {
+  const code = await rotateInStages(await readSecretsNote(recordsOf(session)), {
     bring: async () => {
       story.push(`every node has edition ${String((await readSecretsNote(recordsOf(session))).edition)}`);
       return 0;
@@ -69,12 +69,12 @@ test('nothing is written unless every node has loaded the stored secrets', async
     return Promise.resolve(note);
   };
   const note = { edition: 1, stage: 'a', writing: null };
-  expect(await inStages(note, { bring: () => Promise.resolve(3), write })).toBe(3);
+  expect(await rotateInStages(note, { bring: () => Promise.resolve(3), write })).toBe(3);
   expect(writes).toBe(0);
 });
 
 test('an interrupted stage is finished first, even if the rotation is being undone', async () => {
-  const { session } = groundHere();
+  const { session } = createSession();
   const steps: string[] = [];
   const go = async (renewal: Rotation, direction: RenewalDirection): Promise<SecretsNote> =>
     writeSecrets(session, { renewal, note: await readSecretsNote(recordsOf(session)), direction });
@@ -89,7 +89,7 @@ test('an interrupted stage is finished first, even if the rotation is being undo
 // Safety rule: if two commands rotate at once, the slower one must stop, because it has not verified that every node has the stage that the
 // other one wrote.
 test('a command that was overtaken writes nothing', async () => {
-  const { session } = groundHere();
+  const { session } = createSession();
   const steps: string[] = [];
   const note = await readSecretsNote(recordsOf(session));
   await writeSecrets(session, { renewal: renewalOf(steps), note, direction: 'forward' });
@@ -99,7 +99,7 @@ test('a command that was overtaken writes nothing', async () => {
 });
 
 test('a refused stage is not recorded, so that the rotation can still be undone', async () => {
-  const { session } = groundHere();
+  const { session } = createSession();
   const steps: string[] = [];
   const renewal = { ...renewalOf(steps), check: () => Promise.reject(new Error('an agent is away')) };
   const note = await readSecretsNote(recordsOf(session));
@@ -112,7 +112,7 @@ test('a refused stage is not recorded, so that the rotation can still be undone'
 // Safety rule: `--applications-ready` given before the new certificate files exist must not count, or applications without these files
 // would be locked out.
 test('--applications-ready applies only to the stage at which it was given', async () => {
-  const { session } = groundHere();
+  const { session } = createSession();
   const told: string[] = [];
   const renewal: Rotation = {
     ...renewalOf([]),
@@ -138,7 +138,7 @@ test('--applications-ready applies only to the stage at which it was given', asy
 });
 
 test('--undo is refused if no rotation is in progress', async () => {
-  const { session } = groundHere();
+  const { session } = createSession();
   const renewal = renewalOf([]);
   const there = {
     ...session,
@@ -148,7 +148,7 @@ test('--undo is refused if no rotation is in progress', async () => {
 });
 
 test('--reread rolls out the stored secrets as a new edition, and blocks other rotations meanwhile', async () => {
-  const { session } = groundHere();
+  const { session } = createSession();
   const write = async (): Promise<SecretsNote> =>
     writeSecrets(session, {
       renewal: reread,
@@ -164,11 +164,11 @@ test('--reread rolls out the stored secrets as a new edition, and blocks other r
 });
 
 test('an unfinished CA rotation is reported with its stage and its own command', async () => {
-  const { session: from } = groundHere();
+  const { session: from } = createSession();
   const session = { ...from, release: { ...from.release, service: consul } };
   await writeSecretsNote(recordsOf(session), { edition: 1, stage: 'authority-trusted', writing: null });
   expect(
-    renewalCautions(await readSecretsNote(recordsOf(session)), session.release.service, session.typed),
+    renewalCautions(await readSecretsNote(recordsOf(session)), session.release.service, session.hints),
   ).toEqual([
     expect.stringMatching(
       /: servers trust the old and the new CA\. .*: npx infra-v1 renew-certificates --authority$/,

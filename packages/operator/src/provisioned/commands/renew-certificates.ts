@@ -62,7 +62,7 @@ async function rotate(session: ClusterSession, what: StagedMode): Promise<ExitCo
     }
     for (const line of planned) session.say(line);
   }
-  const code = await inStages(note, {
+  const code = await rotateInStages(note, {
     bring: () => rollOutSecrets({ ...session, report: 'on' }),
     write: (now) => writeSecrets(session, { renewal, note: now, direction, readyAt }),
   });
@@ -76,7 +76,7 @@ async function rotate(session: ClusterSession, what: StagedMode): Promise<ExitCo
 
 /** Selects the rotation, and refuses if another one is unfinished. */
 function renewalFor(
-  { release, config, typed }: ClusterSession,
+  { release, config, hints }: ClusterSession,
   note: SecretsNote,
   what: StagedMode,
 ): Rotation {
@@ -103,14 +103,14 @@ function renewalFor(
     throw CommandFailed.of('not-supported', 1, `${service.name} of ${release.name} ${lacks(what)}.`);
   if (current === undefined && what === 'applications-ready') {
     const because = `No rotation in ${config.environment} is waiting for applications.`;
-    throw CommandFailed.of('no-renewal', 1, because, typed.other('status'));
+    throw CommandFailed.of('no-renewal', 1, because, hints.other('status'));
   }
   if (current === undefined && what === 'undo') {
     const because = `No rotation is in progress in ${config.environment}: there is nothing to undo.`;
-    throw CommandFailed.of('no-renewal', 1, because, typed.other('status'));
+    throw CommandFailed.of('no-renewal', 1, because, hints.other('status'));
   }
   if (current === undefined || current === wanted) return wanted;
-  const next = typed.other('renew-certificates', optionOf(service, current));
+  const next = hints.other('renew-certificates', optionOf(service, current));
   throw CommandFailed.of('renewal-under-way', 4, 'Another rotation is in progress.', next);
 }
 
@@ -122,7 +122,7 @@ function lacks(what: Renewing): string {
 }
 
 /** Rolls the stored secrets out to every node before writing the next stage, until the rotation is finished. */
-export async function inStages(
+export async function rotateInStages(
   first: SecretsNote,
   by: {
     /** Rolls the stored secrets out. Returns 0 if every node has them and the cluster is healthy. */

@@ -1,5 +1,5 @@
 import { GetObjectCommand } from '@aws-sdk/client-s3';
-import { objectText } from '@moult/aws/internal';
+import { readObjectText } from '@moult/aws/internal';
 import { expect, test } from 'vitest';
 import { type ClusterSession, recordsLocation } from '../session/cluster-session.js';
 import { type ApplicationAccess, type PasswordRotation, requireCapability } from '@moult/service';
@@ -31,7 +31,7 @@ test("passwords are rotated under the cluster's lease, and their location is pri
   const { session, said } = sessionWith(async (place) => {
     const { bucket: Bucket, prefix } = recordsLocation(session);
     const lease = await session.clients.s3.send(new GetObjectCommand({ Bucket, Key: `${prefix}lease.json` }));
-    held.push(`${place.description.cluster}: ${(await objectText(lease, 'lease')) ?? ''}`);
+    held.push(`${place.description.cluster}: ${(await readObjectText(lease, 'lease')) ?? ''}`);
     return { kind: 'renewed', users: ['operator', 'root'] };
   });
   expect(await renewCertificates(session, 'passwords')).toBe(0);

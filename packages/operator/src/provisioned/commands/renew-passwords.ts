@@ -68,11 +68,11 @@ export async function requireCluster(session: ClusterSession): Promise<ClusterDe
   const description = (await readCurrentStackState(session))?.description ?? null;
   if (description !== null) return description;
   const because = `There is no cluster in ${session.config.environment}.`;
-  throw CommandFailed.of('no-cluster', 1, because, session.typed.other('create'));
+  throw CommandFailed.of('no-cluster', 1, because, session.hints.other('create'));
 }
 
 async function rotateNodePasswords(from: ClusterSession, rotation: PasswordRotation): Promise<ExitCode> {
-  const { say, typed } = from;
+  const { say, hints } = from;
   await openSsh(from);
   await runUnderLease(from, (session) => changePasswords(session, rotation));
   say(`the new ${rotation.names.join(', ')} are stored in SSM below ${secretsOf(from).nodes.path}/`);
@@ -80,21 +80,21 @@ async function rotateNodePasswords(from: ClusterSession, rotation: PasswordRotat
   say(
     (await readGrants(from)).length === 0
       ? 'Roles that you created keep their passwords.'
-      : `Applications keep their passwords. To change one, run ${typed.other('access', 'issue NEW-NAME --prefix ITS-PREFIX')}, deploy the files, and end the old name's access.`,
+      : `Applications keep their passwords. To change one, run ${hints.other('access', 'issue NEW-NAME --prefix ITS-PREFIX')}, deploy the files, and end the old name's access.`,
   );
   const stack = await requireCluster(from);
   await using opened = await openObservedCluster(from, stack);
   if (
     isWaitedFor(
       await observeUntilHealthy(
-        opened.eyes,
+        opened.observationPorts,
         { cluster: stack.cluster, nodes: nodesOf(stack) },
         observationsAfter,
       ),
     )
   ) {
     const because = 'The passwords are rotated, but not every member is healthy.';
-    throw CommandFailed.of('member-unhealthy', 3, because, typed.other('status'));
+    throw CommandFailed.of('member-unhealthy', 3, because, hints.other('status'));
   }
   say('done: the new passwords are in use');
   return 0;
@@ -104,14 +104,17 @@ async function changePasswords(session: ClusterSession, rotation: PasswordRotati
   const [stack, stores] = [await requireCluster(session), secretsOf(session)];
   const begun = await readNextPasswords(stores.operators);
   await using opened = await openObservedCluster(session, stack);
-  const seen = await observeUntilHealthy(opened.eyes, { cluster: stack.cluster, nodes: nodesOf(stack) });
+  const seen = await observeUntilHealthy(opened.observationPorts, {
+    cluster: stack.cluster,
+    nodes: nodesOf(stack),
+  });
   const running = listRunning(seen, stack);
   // Safety rule: only a healthy cluster begins a rotation. An unfinished one may itself be why members refuse Moult.
   if (begun === null) {
     await requireLogins(session, stack, ['health']);
     if (isWaitedFor(seen) || running.length < stack.nodes.length) {
       const because = 'Passwords are rotated only while every member is healthy.';
-      throw CommandFailed.of('member-unhealthy', 4, because, session.typed.other('status'));
+      throw CommandFailed.of('member-unhealthy', 4, because, session.hints.other('status'));
     }
     await rotation.check?.(opened.reach);
   }
@@ -133,7 +136,7 @@ async function changePasswords(session: ClusterSession, rotation: PasswordRotati
       'member-unhealthy',
       3,
       lines,
-      session.typed.other('renew-certificates', '--passwords'),
+      session.hints.other('renew-certificates', '--passwords'),
     );
   }
   await clearNextPasswords(stores.operators);

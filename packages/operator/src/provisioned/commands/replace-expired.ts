@@ -19,7 +19,7 @@ import {
   recordsOf,
   secretsOf,
 } from '../session/cluster-session.js';
-import { allowedOperatorSecrets } from '../session/cluster-secrets.js';
+import { openAllowedOperatorSecrets } from '../session/cluster-secrets.js';
 import { renewalUnderWay } from '../../operations/reread.js';
 import { isSettled, readSecretsNote, writeSecretsNote } from '../../operations/secrets-note.js';
 import { admitSession } from '../session/admit-session.js';
@@ -36,7 +36,7 @@ const [observationsBetween, observationsAfter] = [30, 120];
  * nothing has expired.
  */
 export async function replaceExpired(given: ClusterSession): Promise<ExitCode | null> {
-  const { release, say, typed } = given;
+  const { release, say, hints } = given;
   const support = release.service.provisioning?.certificates;
   if (support === undefined || (await findStep(given)) === null) return null;
   const session = await admitSession(given, 'replace-expired');
@@ -51,14 +51,14 @@ export async function replaceExpired(given: ClusterSession): Promise<ExitCode | 
   say(
     (await readGrants(session)).length === 0
       ? `Give every application the new ca.pem, from the SSM parameter ${secretsOf(session).nodes.path}-outputs/authority.`
-      : `Issue new credentials to each application: ${typed.other('access', 'issue NAME')}`,
+      : `Issue new credentials to each application: ${hints.other('access', 'issue NAME')}`,
   );
   if (!isHealthy)
     throw CommandFailed.of(
       'member-unhealthy',
       3,
       'The certificates are replaced, but not every member is healthy.',
-      typed.other('status'),
+      hints.other('status'),
     );
   say('done: the expired certificates are replaced');
   return 0;
@@ -76,10 +76,14 @@ async function reissue(
   support: CertificateSupport,
 ): Promise<void> {
   await using opened = await openObservedCluster(session, stack);
-  const seen = await observeUntilHealthy(opened.eyes, { cluster: stack.cluster, nodes: nodesOf(stack) }, 2);
+  const seen = await observeUntilHealthy(
+    opened.observationPorts,
+    { cluster: stack.cluster, nodes: nodesOf(stack) },
+    2,
+  );
   await confirmExpiry(session, opened.reach, listRunning(seen, stack));
   const [records, stores] = [recordsOf(session), secretsOf(session)];
-  const operators = (): ReturnType<typeof allowedOperatorSecrets> => allowedOperatorSecrets(stores);
+  const operators = (): ReturnType<typeof openAllowedOperatorSecrets> => openAllowedOperatorSecrets(stores);
   const context = { description: stack, reach: opened.reach, operators, now: session.now().getTime() };
   let note = { ...(await readSecretsNote(records)), expired: 'reissue' as const };
   await writeSecretsNote(records, note);
@@ -119,8 +123,8 @@ async function restartMembers(
   await using opened = await openObservedCluster(session, stack);
   const release = { cluster: stack.cluster, nodes: nodesOf(stack) };
   const becomesHealthy = async (observations: number): Promise<boolean> =>
-    !isWaitedFor(await observeUntilHealthy(opened.eyes, release, observations));
-  const seen = await observeUntilHealthy(opened.eyes, release);
+    !isWaitedFor(await observeUntilHealthy(opened.observationPorts, release, observations));
+  const seen = await observeUntilHealthy(opened.observationPorts, release);
   const waiting = listRunning(seen, stack);
   let isHealthy = !isWaitedFor(seen);
   while (waiting.length > 0) {

@@ -10,14 +10,14 @@ import { withVolumeUse } from '../engine/record-volume-use.js';
 import { repairImage } from '../rollout/repair-image.js';
 import { confirmRebuild, replace } from './replace.js';
 
-const typed = commandHints('infra-v2', 'replace', 'bin');
+const hints = commandHints('infra-v2', 'replace', 'bin');
 const done = { kind: 'done', result: {} } as const;
 const call = { token: 't', notAfter: 100 };
 const effect = { kind: 'rebuild-member', instance: 'i-new', node: 'b' } as const;
 const moves = [{ node: 'b', place: 'unhealthy', rebuild: true }];
 
 function confirming(rebuild: object | undefined, excused: string[], answer: boolean) {
-  const session = { release: { service: { name: 'kv', rebuild } }, typed };
+  const session = { release: { service: { name: 'kv', rebuild } }, hints };
   const planned = { kind: 'planned', plan: { moves, excused } };
   return confirmRebuild(session as never, planned as never, () => Promise.resolve(answer), {
     atRisk: [],
@@ -106,7 +106,7 @@ test('after an abort, status does not report a recovered node as out, and lists 
     formatOutcome(
       adviseRepair(
         situation as never,
-        { environment: 'prod', release: 'infra-v2', typed },
+        { environment: 'prod', release: 'infra-v2', hints },
         {
           problems: [],
           ...repair,
@@ -117,7 +117,7 @@ test('after an abort, status does not report a recovered node as out, and lists 
   expect(lines({ out: [] })).toEqual([]);
   expect(lines({ out: ['b'], next: 'replace b' })).toEqual([
     'still out: b',
-    `next: ${typed.other('rollback')}`,
+    `next: ${hints.other('rollback')}`,
   ]);
   expect(lines({ out: ['b'], next: 'replace b', comesFirst: true })).toEqual(['next: replace b']);
 });

@@ -33,7 +33,7 @@ export async function replace(given: ClusterSession, asked: Selection, confirm: 
     if (only.nodes.every((name) => moves.some(({ node }) => node === name)))
       return resumeRun(cluster, action.record);
     const because = `A repair of ${moves.map(({ node }) => node).join(', ')} is under way.`;
-    throw CommandFailed.of('under-way', 4, because, session.typed.other('status'));
+    throw CommandFailed.of('under-way', 4, because, session.hints.other('status'));
   }
   const isLocked = await isLockedOut(session, cluster.stack);
   const stack = isLocked ? await reapplyStack(session, cluster.stack, only) : cluster.stack;
@@ -65,7 +65,7 @@ export async function replace(given: ClusterSession, asked: Selection, confirm: 
   await confirmRebuild(session, first.planned, confirm, losses);
   // Terraform creates a blank volume in place of a missing one.
   const ready = blank.length === 0 ? stack : await reapplyStack(session, stack, only);
-  await holdServiceAddresses(session.clients.ec2Reads, ready, session.typed);
+  await holdServiceAddresses(session.clients.ec2Reads, ready, session.hints);
   const { target, planned } =
     blank.length === 0 ? first : await plan(ready, await observeStack(session, ready));
   if (planned.kind !== 'planned') throw new Error('the plan does not include the requested nodes');
@@ -107,7 +107,7 @@ function rebuiltBy(planned: PlannedRollout): readonly string[] {
 
 /** Safety rule: a member's data is discarded only if the service can rebuild it, and after confirmation. */
 export async function confirmRebuild(
-  { release: { service }, typed }: Pick<ClusterSession, 'release' | 'typed'>,
+  { release: { service }, hints }: Pick<ClusterSession, 'release' | 'hints'>,
   planned: PlannedRollout,
   confirm: Confirm,
   { atRisk, alreadyLost }: RebuildLosses,
@@ -119,7 +119,7 @@ export async function confirmRebuild(
   const out = moves.flatMap(({ node, place }) => (place === 'unhealthy' && node !== nodes[0] ? [node] : []));
   if (needs === 'all' && excused.length + out.length > 0) {
     const because = `${service.name} accepts a new member only while all others are healthy. Repair the unhealthy nodes first: ${[...excused, ...out].join(', ')}.`;
-    throw CommandFailed.of('other-node-out', 4, because, typed.other('status'));
+    throw CommandFailed.of('other-node-out', 4, because, hints.other('status'));
   }
   const question = `Discard the data of ${nodes.join(', ')}, and copy it from the other members? A snapshot of the volume is kept.`;
   // The plan is printed only after the confirmation.

@@ -47,21 +47,21 @@ async function resetRejected(leased: LeasedSession, support: LoginSupport): Prom
   } catch (error) {
     leased.signals.leave.throwIfAborted();
     const because = `The reset is not finished, and can be repeated: ${errorMessage(error)}`;
-    throw CommandFailed.of('not-let-in', 3, because, session.typed.other('status'));
+    throw CommandFailed.of('not-let-in', 3, because, session.hints.other('status'));
   }
   session.say(`done: the members accept ${rejected.map(({ parameter }) => parameter).join(', ')} again`);
   const { provisioning, access } = session.release.service;
   const option = (provisioning?.passwords ?? access?.renewPasswords) && '--passwords';
   session.say(
-    `If a stored secret has leaked, rotate it now: ${session.typed.other('renew-certificates', option)}`,
+    `If a stored secret has leaked, rotate it now: ${session.hints.other('renew-certificates', option)}`,
   );
 }
 
-function reportNothingToReset({ say, typed }: ClusterSession, tested: readonly TestedLogin[]): void {
+function reportNothingToReset({ say, hints }: ClusterSession, tested: readonly TestedLogin[]): void {
   const unknown = tested.filter(({ verdict }) => verdict === 'unknown').map(({ user }) => user);
   if (unknown.length > 0) {
     const because = `Too few members respond to test the login of ${unknown.join(', ')}. Nothing was changed.`;
-    throw CommandFailed.of('member-unhealthy', 4, because, typed.other('status'));
+    throw CommandFailed.of('member-unhealthy', 4, because, hints.other('status'));
   }
   say('nothing to do: the members accept every stored login');
 }

@@ -1,7 +1,7 @@
 import type { RunRecord } from '@moult/aws/internal';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
-import { currentRun, newRun } from '../../operations/current-run.js';
+import { observeCurrentRun, newRun } from '../../operations/current-run.js';
 import { recordsOf, runnerOf } from '../session/cluster-session.js';
 import { recordedSession } from '../../testing/recorded-session.js';
 import { recordControl } from '../../rollout/control-run.js';
@@ -30,7 +30,7 @@ async function pausedUpgrade(images: readonly string[], origin: Pick<RunRecord, 
   const previous = { ...release, name: 'infra-v0', image: { name: 'consul', version: 'v0' } };
   const session = { ...account.session, release: { ...release, previous } };
   const plan = await new Scenario({ seed: 1, nodes: 3 }).mustPlan('upgrade', '2');
-  const after = await currentRun(recordsOf(session));
+  const after = await observeCurrentRun(recordsOf(session));
   const { journal } = newRun(runnerOf(session), recordsOf(session), {
     intent: 'upgrade',
     release: release.name,

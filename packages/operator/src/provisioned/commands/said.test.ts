@@ -10,7 +10,7 @@ import { entryLine } from '../../rollout/journal.js';
 import { describeLastRun } from '../../rollout/status.js';
 import { summaryLines } from '../rollout/summary.js';
 
-const typed = commandHints('infra-v2', 'status', 'nx');
+const hints = commandHints('infra-v2', 'status', 'nx');
 const record: RunRecord = {
   run: 'r1',
   intent: 'upgrade',
@@ -92,12 +92,12 @@ test('a summary distinguishes rejected requests from unreachable members, and li
 test('finished, halted and running runs each report their state', async () => {
   const done = await journalOf(() => undefined);
   const over = { pointer, entries: done, progress: replay(nothingYet, done) };
-  expect(formatOutcome(describeLastRun(over, typed))).toEqual([
+  expect(formatOutcome(describeLastRun(over, hints))).toEqual([
     'last run: upgrade to infra-v2, begun 2026-01-02T03:04:05Z by ada@ops-1-a: done',
   ]);
   const stuck = await journalOf(({ world }) => (world.cloud.stillborn = 100));
   const lines = formatOutcome(
-    describeLastRun({ pointer, entries: stuck, progress: replay(nothingYet, stuck) }, typed),
+    describeLastRun({ pointer, entries: stuck, progress: replay(nothingYet, stuck) }, hints),
   );
   expect(lines[1]).toMatch(/^halted at kv-1 launch/);
   expect(lines.filter((line) => line.startsWith('next: '))).toEqual([
@@ -106,12 +106,12 @@ test('finished, halted and running runs each report their state', async () => {
   expect(lines.at(-1)).toContain('also: npx nx run infra-v2:abort -- --because');
   const half = done.slice(0, Math.floor(done.length / 2));
   const under = formatOutcome(
-    describeLastRun({ pointer, entries: half, progress: replay(nothingYet, half) }, typed),
+    describeLastRun({ pointer, entries: half, progress: replay(nothingYet, half) }, hints),
   );
   expect(under).toHaveLength(4);
   expect(under[0]).toContain('; running, last runner');
   const noRun = { pointer: { record: null, etag: null }, entries: [], progress: nothingYet };
-  expect(formatOutcome(describeLastRun(noRun, typed))).toEqual(['no run is on record here']);
+  expect(formatOutcome(describeLastRun(noRun, hints))).toEqual(['no run is on record here']);
 });
 
 test('every entry of a journal is one line, with its number, time, kind and author', async () => {

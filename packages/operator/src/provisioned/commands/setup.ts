@@ -2,7 +2,13 @@ import { mkdir, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { GetBucketEncryptionCommand, GetBucketLifecycleConfigurationCommand } from '@aws-sdk/client-s3';
 import { newClients } from '@moult/aws';
-import { callerIdentity, type Clients, closeClients, findProfile, packageCommand } from '@moult/aws/internal';
+import {
+  readCallerIdentity,
+  type Clients,
+  closeClients,
+  findProfile,
+  packageCommand,
+} from '@moult/aws/internal';
 import { type AccountSpec, defaultProfile, synthesiseAccount } from '@moult/cluster-stack/internal';
 import type { CloudAccess } from '../../account/cloud-access.js';
 import { readStackState } from '../session/stack-state.js';
@@ -39,12 +45,12 @@ const newBucketNotice =
  * Creates an account's state bucket and default instance profile. Terraform's state starts in a local folder and moves into the bucket once
  * that exists. If the command is killed in between, the next run imports the bucket.
  */
-export async function setup(parts: SetupParts): Promise<0> {
+export async function setUpAccount(parts: SetupParts): Promise<0> {
   const { cloud, region, say } = parts;
   if (cloud.notice !== undefined) say(cloud.notice);
   const clients = newClients(cloud.client);
   try {
-    const { account } = await callerIdentity(clients.sts);
+    const { account } = await readCallerIdentity(clients.sts);
     const bucket = parts.stateBucket ?? defaultStateBucket(account, region);
     const exists = (await verifyBucketOwner(clients, { name: bucket, owner: account })) === 'exists';
     const state = exists ? await readStackState(clients.s3, { bucket, key: 'terraform/setup' }) : null;
@@ -52,12 +58,12 @@ export async function setup(parts: SetupParts): Promise<0> {
     const bounded = permissionsBoundary === undefined ? {} : { permissionsBoundary };
     const spec = { region, stateBucket: bucket, ...bounded };
     // Looks for an existing IAM role and instance profile to import: IAM is global, so the setup of another region may have created them.
-    const global = state === null ? await existing(clients) : [];
+    const global = state === null ? await findExistingRole(clients) : [];
     if (global.length > 0) say(`${defaultProfile} exists, but is not in this Terraform state: importing it`);
     if (exists) {
       if (state === null) say(`${bucket} exists, but is not in the Terraform state: importing it`);
       const adopt =
-        state === null ? (['bucket', ...(await bucketRules(clients, bucket)), ...global] as const) : [];
+        state === null ? (['bucket', ...(await listBucketRules(clients, bucket)), ...global] as const) : [];
       await apply({ ...parts, account }, { ...spec, stateIn: 'bucket', adopt }, 'as-it-says');
     } else {
       await apply({ ...parts, account }, { ...spec, stateIn: 'folder', adopt: global }, 'as-it-says');
@@ -73,7 +79,7 @@ export async function setup(parts: SetupParts): Promise<0> {
 }
 
 /** The role and profile that a killed run or another region's setup has created. */
-async function existing({ iam }: Clients): Promise<readonly ('role' | 'profile')[]> {
+async function findExistingRole({ iam }: Clients): Promise<readonly ('role' | 'profile')[]> {
   const found = await findProfile(iam, defaultProfile);
   return [...(found.role ? (['role'] as const) : []), ...(found.profile ? (['profile'] as const) : [])];
 }
@@ -82,7 +88,7 @@ async function existing({ iam }: Clients): Promise<readonly ('role' | 'profile')
  * Lists which of the encryption and lifecycle configurations the bucket already has, so that Terraform imports them. S3 keeps one of each,
  * and the user may have set them.
  */
-async function bucketRules(
+async function listBucketRules(
   { s3 }: Clients,
   Bucket: string,
 ): Promise<readonly ('encryption' | 'lifecycle')[]> {

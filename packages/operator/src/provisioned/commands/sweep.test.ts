@@ -3,24 +3,30 @@ import { clusterTags, recordedSession } from '../../testing/recorded-session.js'
 import { expiredEnvironments, sweep } from './sweep.js';
 
 const now = new Date('2026-01-02T00:00:00Z');
-const thing = (environment: string, expires?: string) => ({ environment, expires });
+const buildResource = (environment: string, expires?: string) => ({ environment, expires });
 
 test('an environment whose latest expiry has passed is swept', () => {
-  const things = [thing('test-1', '2026-01-01T00:00:00Z'), thing('test-1', '2026-01-01T06:00:00.000Z')];
-  expect(expiredEnvironments(things, now)).toEqual([
-    { environment: 'test-1', expires: '2026-01-01T06:00:00.000Z', things: 2 },
+  const resources = [
+    buildResource('test-1', '2026-01-01T00:00:00Z'),
+    buildResource('test-1', '2026-01-01T06:00:00.000Z'),
+  ];
+  expect(expiredEnvironments(resources, now)).toEqual([
+    { environment: 'test-1', expires: '2026-01-01T06:00:00.000Z', count: 2 },
   ]);
 });
 
 test.each([
   [
     'one of its resources has not expired',
-    [thing('e', '2026-01-01T00:00:00Z'), thing('e', '2026-01-03T00:00:00Z')],
+    [buildResource('e', '2026-01-01T00:00:00Z'), buildResource('e', '2026-01-03T00:00:00Z')],
   ],
-  ['one of its resources has no expiry time', [thing('e', '2026-01-01T00:00:00Z'), thing('e')]],
-  ['its expiry time cannot be parsed', [thing('e', 'soon')]],
-])('an environment stays when %s', (_, things) => {
-  expect(expiredEnvironments(things, now)).toEqual([]);
+  [
+    'one of its resources has no expiry time',
+    [buildResource('e', '2026-01-01T00:00:00Z'), buildResource('e')],
+  ],
+  ['its expiry time cannot be parsed', [buildResource('e', 'soon')]],
+])('an environment stays when %s', (_, resources) => {
+  expect(expiredEnvironments(resources, now)).toEqual([]);
 });
 
 /** Sweeps an account with one data volume in each of three environments, and returns the write requests. */

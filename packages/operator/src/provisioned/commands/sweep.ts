@@ -1,16 +1,16 @@
 import { dirname, join } from 'node:path';
-import { adoptedEnvironment, listResources, keptSnapshots, removeResource } from '@moult/aws/internal';
+import { adoptedEnvironment, listResources, listKeptSnapshots, removeResource } from '@moult/aws/internal';
 import type { ExitCode } from '@moult/service';
 import { type SessionOptions, openAccountSession } from '../session/open-session.js';
 import { findClusterRoles, unplacedLines } from '../stack/cluster-roles.js';
 import { type RemovalTarget, removeEnvironment } from './remove-environment.js';
 import { clusterId, recordsOf, type ClusterSession } from '../session/cluster-session.js';
-import { currentRun, runUnderWay } from '../../operations/current-run.js';
+import { observeCurrentRun, runUnderWay } from '../../operations/current-run.js';
 import {
   describeLocalSnapshot,
   hasExpired,
   listLocalSnapshots,
-  namesIn,
+  listFolder,
   removeLocalSnapshots,
 } from '../../rollout/local-snapshots.js';
 import { prunableSnapshots } from '../../rollout/prunable-snapshots.js';
@@ -20,23 +20,23 @@ export interface SweptEnvironment {
   readonly environment: string;
   /** When the environment expired, in ISO 8601 format. */
   readonly expires: string;
-  readonly things: number;
+  readonly count: number;
 }
 
 /** Finds the throwaway environments in which every resource has an expiry time that has passed. Pure. */
 export function expiredEnvironments(
-  things: readonly { readonly environment: string; readonly expires: string | undefined }[],
+  resources: readonly { readonly environment: string; readonly expires: string | undefined }[],
   now: Date,
 ): readonly SweptEnvironment[] {
-  const environments = [...new Set(things.map(({ environment }) => environment))];
+  const environments = [...new Set(resources.map(({ environment }) => environment))];
   return environments.flatMap((environment) => {
-    const own = things.filter((one) => one.environment === environment);
+    const own = resources.filter((one) => one.environment === environment);
     const ends = own.map(({ expires }) => Date.parse(expires ?? ''));
     // A missing or unparsable expiry time means that the environment is permanent.
     if (ends.some((end) => Number.isNaN(end))) return [];
     const last = Math.max(...ends);
     return last < now.getTime()
-      ? [{ environment, expires: new Date(last).toISOString(), things: own.length }]
+      ? [{ environment, expires: new Date(last).toISOString(), count: own.length }]
       : [];
   });
 }
@@ -48,10 +48,10 @@ export async function sweep(
   const { clients, say, now, dryRun } = parts;
   // Only this region's IAM roles are considered, because the other resources of environments in other regions are not visible here.
   const { own, unplaced } = await findClusterRoles(clients, { environment: null, cluster: null });
-  const things = [...(await listResources(clients.ec2Reads, null)), ...own];
+  const resources = [...(await listResources(clients.ec2Reads, null)), ...own];
   for (const line of unplacedLines(unplaced)) say(line);
-  const found = expiredEnvironments(things, now);
-  for (const { environment, expires, things: count } of found) {
+  const found = expiredEnvironments(resources, now);
+  for (const { environment, expires, count } of found) {
     say(
       `${environment} expired at ${expires}: ${String(count)} resources ${dryRun ? 'would be' : 'are'} removed`,
     );
@@ -92,7 +92,7 @@ export async function pruneSnapshots(
   { dryRun }: { readonly dryRun: boolean },
 ): Promise<void> {
   const { clients, say } = session;
-  const all = await keptSnapshots(clients.ec2Reads, {
+  const all = await listKeptSnapshots(clients.ec2Reads, {
     environment: null,
     cluster: clusterId(session).cluster,
   });
@@ -115,8 +115,8 @@ export async function pruneLocalSnapshots(
   { dryRun, swept }: { readonly dryRun: boolean; readonly swept: readonly string[] },
 ): Promise<void> {
   const home = dirname(dirname(session.folder));
-  for (const environment of await namesIn(home))
-    for (const cluster of await namesIn(join(home, environment))) {
+  for (const environment of await listFolder(home))
+    for (const cluster of await listFolder(join(home, environment))) {
       const all = await listLocalSnapshots(join(home, environment, cluster));
       const old = all.filter((one) => hasExpired(one, session.now().getTime()));
       // Safety rule: snapshots get their expiry date only when their run ends, so undated ones are kept while a run may be unfinished.
@@ -146,7 +146,7 @@ function mayBeRunning(session: ClusterSession, environment: string, cluster: str
 }
 
 async function planUnderWay(session: ClusterSession, environment: string): Promise<readonly string[]> {
-  const seen = await currentRun(recordsOf({ ...session, config: { ...session.config, environment } }));
+  const seen = await observeCurrentRun(recordsOf({ ...session, config: { ...session.config, environment } }));
   const { plan } = seen.progress;
   return runUnderWay(seen) === null || plan === null ? [] : [plan.hash];
 }

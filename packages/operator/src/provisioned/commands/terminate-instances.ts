@@ -1,8 +1,8 @@
 import { Ec2Machines } from '@moult/aws';
-import { type ClusterInstance, clusterInstances, removeResource } from '@moult/aws/internal';
+import { type ClusterInstance, listClusterInstances, removeResource } from '@moult/aws/internal';
 import { type ClusterSession, clusterId } from '../session/cluster-session.js';
 import { CommandFailed } from '@moult/service';
-import { lastAnswer } from '../../program/last-answer.js';
+import { pollForLastAnswer } from '../../program/last-answer.js';
 
 /**
  * Terminates the cluster's instances. It first turns `DeleteOnTermination` off for their data volumes, even if the command deletes those
@@ -10,7 +10,7 @@ import { lastAnswer } from '../../program/last-answer.js';
  */
 export async function terminateInstances(session: ClusterSession, signal: AbortSignal): Promise<void> {
   const { ec2, ec2Reads } = session.clients;
-  const instances = await clusterInstances(ec2Reads, clusterId(session));
+  const instances = await listClusterInstances(ec2Reads, clusterId(session));
   const machines = new Ec2Machines({
     ec2,
     ec2Reads,
@@ -28,7 +28,7 @@ async function terminateInstance(
   machines: Ec2Machines,
   { one: { id, node }, signal }: { readonly one: ClusterInstance; readonly signal: AbortSignal },
 ): Promise<void> {
-  const outcome = await lastAnswer(
+  const outcome = await pollForLastAnswer(
     () => {
       const call = { token: `destroy-${id}`, notAfter: Date.now() + 20_000 };
       return machines.terminate({ kind: 'terminate', instance: id }, call);

@@ -12,11 +12,11 @@ export interface ThrowawayOptions {
 
 /** Creates a cluster in a throwaway environment and removes it completely, even if interrupted. */
 export async function testCreate(parts: SessionOptions, options: ThrowawayOptions): Promise<ExitCode> {
-  return inThrowaway(parts, options, ({ session }) => create(session));
+  return runInThrowaway(parts, options, ({ session }) => create(session));
 }
 
 /** Runs `work` in a throwaway environment and removes it afterwards, unless a failed one is to be kept. */
-export async function inThrowaway(
+export async function runInThrowaway(
   parts: SessionOptions,
   { keepOnFailure, lifeMs }: ThrowawayOptions,
   work: (throwaway: Throwaway) => Promise<ExitCode>,

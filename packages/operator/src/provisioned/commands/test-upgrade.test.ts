@@ -48,7 +48,7 @@ function partsAt(endpoint: string): SessionOptions {
     environment: {},
     say: () => undefined,
     interrupts: neverInterrupted(),
-    typed: commandHints('infra-v3', 'test-upgrade', 'nx'),
+    hints: commandHints('infra-v3', 'test-upgrade', 'nx'),
   } as unknown as SessionOptions;
 }
 

@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { newClients } from '@moult/aws';
-import { callerIdentity, closeClients } from '@moult/aws/internal';
+import { readCallerIdentity, closeClients } from '@moult/aws/internal';
 import { describeRefusal } from '@moult/rolling-upgrade';
 import { chooseImage } from '../session/choose-image.js';
 import type { ClusterSession } from '../session/cluster-session.js';
@@ -14,11 +14,11 @@ import type { DesiredDeployment } from '../release/desired-deployment.js';
 import { readProvisioned } from '../rollout/provisioned-cluster.js';
 import { openObservedCluster } from '../rollout/open-run.js';
 import { adviseIntermediateVersion } from '../rollout/intermediate-version.js';
-import { type ClusterValues, clusterValues, noMembersSeen } from '../../rollout/members.js';
+import { type ClusterValues, clusterValues, emptyObservation } from '../../rollout/members.js';
 import { asVariables, installRelease } from './previous-release.js';
-import { inThrowaway, type ThrowawayOptions } from './test-create.js';
+import { runInThrowaway, type ThrowawayOptions } from './test-create.js';
 import type { Throwaway } from './throwaway.js';
-import { type Patience, readWithRetry, writeWithRetry } from '../rollout/trial-value.js';
+import { type RetryControl, readWithRetry, writeWithRetry } from '../rollout/trial-value.js';
 import { upgrade } from './operate.js';
 
 /** Values that are written before the upgrade and read on every member afterwards. */
@@ -42,7 +42,7 @@ export async function testUpgrade(parts: SessionOptions, options: ThrowawayOptio
   await refuseUnsupportedVersions(parts, previous);
   await using installed = await installRelease(previous, (line) => parts.say(`  ${previous.name}: ${line}`));
   parts.say(`installed ${installed.what}`);
-  return await inThrowaway(parts, options, async (throwaway) => {
+  return await runInThrowaway(parts, options, async (throwaway) => {
     const { session } = throwaway;
     const code = await createBy((command, env) => installed.run(command, env, parts.interrupts), throwaway);
     if (parts.interrupts.wish() !== 'none') {
@@ -55,7 +55,7 @@ export async function testUpgrade(parts: SessionOptions, options: ThrowawayOptio
         3,
         `${installed.what} did not create the cluster (exit code ${String(code)}).`,
       );
-    await withMembers(session, (members, patience) => writeWithRetry(members, values, patience));
+    await withMembers(session, (members, polling) => writeWithRetry(members, values, polling));
     session.say(`${String(values.size)} values written`);
     const upgraded = await upgrade(session);
     if (upgraded !== 0) return upgraded;
@@ -69,19 +69,19 @@ export async function testUpgrade(parts: SessionOptions, options: ThrowawayOptio
 
 /** Refuses an unsupported version path between the two images before a cluster costs money. */
 async function refuseUnsupportedVersions(parts: SessionOptions, previous: DesiredDeployment): Promise<void> {
-  const { cloud, config, release, typed } = parts;
+  const { cloud, config, release, hints } = parts;
   const clients = newClients(cloud.client);
   try {
-    await callerIdentity(clients.sts).catch((error: unknown) => {
+    await readCallerIdentity(clients.sts).catch((error: unknown) => {
       throw credentialsFailed(error, cloud);
     });
     const named = config.imageId === undefined || config.imageId === 'by-name' ? null : config.imageId;
     const [before, after] = await Promise.all([
-      chooseImage(clients.ec2Reads, previous, null, typed),
-      chooseImage(clients.ec2Reads, release, named, typed),
+      chooseImage(clients.ec2Reads, previous, null, hints),
+      chooseImage(clients.ec2Reads, release, named, hints),
     ]);
     const to = after.convertsFrom ?? after.serviceVersion;
-    refuseStep({ release, previous, from: before.serviceVersion, to, typed });
+    refuseStep({ release, previous, from: before.serviceVersion, to, hints });
   } finally {
     closeClients(clients);
   }
@@ -96,18 +96,18 @@ function refuseStep({
   previous,
   from,
   to,
-  typed,
-}: Pick<SessionOptions, 'release' | 'typed'> & {
+  hints,
+}: Pick<SessionOptions, 'release' | 'hints'> & {
   readonly previous: Pick<DesiredDeployment, 'name' | 'image'>;
   readonly from: string;
   readonly to: string;
 }): void {
   const { service } = release;
-  const ruling = service.rules(noMembersSeen, to).versionPath(from, to, []);
+  const ruling = service.rules(emptyObservation, to).versionPath(from, to, []);
   if (ruling.kind === 'allowed') return;
   const node = `A new cluster of ${previous.name}`;
   const refusal = { ...ruling, kind: 'version-path', node, from, to } as const;
-  const version = adviseIntermediateVersion({ release, typed }, [refusal], previous.name);
+  const version = adviseIntermediateVersion({ release, hints }, [refusal], previous.name);
   if (version !== null)
     throw CommandFailed.of(refusal.kind, 4, [describeRefusal(refusal), version.sentence], version.next);
   throw CommandFailed.of(
@@ -117,7 +117,7 @@ function refuseStep({
       describeRefusal(refusal),
       `Build the image ${previous.image.name} ${previous.image.version} with a version of ${service.name} that can be upgraded to ${to}, then test the upgrade again.`,
     ],
-    typed.build?.(previous.image),
+    hints.build?.(previous.image),
   );
 }
 
@@ -143,11 +143,11 @@ async function createBy(
 
 async function withMembers<Value>(
   session: ClusterSession,
-  work: (members: ClusterValues, patience: Patience) => Promise<Value>,
+  work: (members: ClusterValues, polling: RetryControl) => Promise<Value>,
 ): Promise<Value> {
   const { situation, stack } = await readProvisioned(session);
   if (stack === null) throw new Error(`there are no members: ${situation.kind}`);
   await using opened = await openObservedCluster(session, stack);
-  const patience = { clock: opened.eyes.clock, stop: session.interrupts.first };
-  return await work(clusterValues(session.release.service, opened.reach), patience);
+  const polling = { clock: opened.observationPorts.clock, stop: session.interrupts.first };
+  return await work(clusterValues(session.release.service, opened.reach), polling);
 }

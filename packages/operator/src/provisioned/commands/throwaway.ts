@@ -8,7 +8,7 @@ import type { Config } from '../../config/config.js';
 import { type SessionOptions, openSession } from '../session/open-session.js';
 import { CommandFailed } from '@moult/service';
 import { neverInterrupted } from '../../program/interrupts.js';
-import { lastAnswer } from '../../program/last-answer.js';
+import { pollForLastAnswer } from '../../program/last-answer.js';
 import { destroy } from './destroy.js';
 import { resourceLines, listClusterResources } from './cluster-resources.js';
 import { removeEnvironment } from './remove-environment.js';
@@ -88,7 +88,7 @@ export async function openThrowaway(
     // Hooks, alarms and approvals are disabled, because they are meant for the real cluster.
     checks: undefined,
     auth,
-    typed: parts.typed.within(environment, { '--key-pair': environment, ...named }),
+    hints: parts.hints.within(environment, { '--key-pair': environment, ...named }),
     lifetime: { kind: 'throwaway', expires },
   });
   const close = async (): Promise<void> => {
@@ -129,12 +129,12 @@ async function keep({ session, login }: Throwaway): Promise<KeptEnvironment> {
   await mkdir(folder, { recursive: true, mode: 0o700 });
   const identity = join(folder, 'key');
   await writeFile(identity, login.privateKey, { mode: 0o600 });
-  const typed = session.typed.within(environment, { '--key-pair': environment, '--identity-file': identity });
+  const hints = session.hints.within(environment, { '--key-pair': environment, '--identity-file': identity });
   return {
     environment,
     identity,
     loginUser: requireProvisioning(session.release).loginUser,
-    commands: { status: typed.other('status'), destroy: typed.other('destroy', '--yes') },
+    commands: { status: hints.other('status'), destroy: hints.other('destroy', '--yes') },
   };
 }
 
@@ -163,7 +163,7 @@ async function removeAndVerify(session: ClusterSession, how: Removal): Promise<v
     'leftover-resources',
     3,
     `Leftover resources of ${environment}: ${left.join(', ')}.`,
-    session.typed.other('sweep'),
+    session.hints.other('sweep'),
   );
 }
 
@@ -172,7 +172,7 @@ const shownMs = 20_000;
 
 async function listLeftoverResources(session: ClusterSession): Promise<readonly string[]> {
   const { environment } = session.config;
-  return lastAnswer(
+  return pollForLastAnswer(
     async () => resourceLines(await listClusterResources(session, { environment, cluster: null })),
     (left) => left.length === 0,
     { what: 'the deletion of all resources', everyMs: 1_000, deadlineMs: shownMs },

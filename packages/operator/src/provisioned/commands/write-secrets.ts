@@ -9,7 +9,7 @@ import {
   recordsOf,
 } from '../session/cluster-session.js';
 import { openObservedCluster } from '../rollout/open-run.js';
-import { allowedOperatorSecrets } from '../session/cluster-secrets.js';
+import { openAllowedOperatorSecrets } from '../session/cluster-secrets.js';
 import {
   isSettled,
   readSecretsNote,
@@ -73,10 +73,10 @@ function buildContext(
   description: ClusterDescription,
   reach: ClusterConnection,
 ): RotationContext {
-  const { typed, say } = session;
-  const operators = (): ReturnType<typeof allowedOperatorSecrets> =>
-    allowedOperatorSecrets(secretsOf(session));
-  return { description, reach, operators, typed, say, now: session.now().getTime() };
+  const { hints, say } = session;
+  const operators = (): ReturnType<typeof openAllowedOperatorSecrets> =>
+    openAllowedOperatorSecrets(secretsOf(session));
+  return { description, reach, operators, typed: hints, say, now: session.now().getTime() };
 }
 
 async function describe(session: ClusterSession): Promise<ClusterDescription> {
@@ -116,12 +116,12 @@ async function writeStage(
 }
 
 /** Refuses to continue if another command has advanced the rotation, because not every node may have loaded the stage that it wrote. */
-function refuseOvertaken({ typed }: ClusterSession, seen: SecretsNote, now: SecretsNote): void {
+function refuseOvertaken({ hints }: ClusterSession, seen: SecretsNote, now: SecretsNote): void {
   if (JSON.stringify(seen) === JSON.stringify(now)) return;
   throw CommandFailed.of(
     'renewal-overtaken',
     3,
     'Another command has continued this rotation in the meantime.',
-    typed.other('status'),
+    hints.other('status'),
   );
 }

@@ -69,7 +69,7 @@ export interface RunTarget extends ClusterTarget {
 
 /** A cluster opened for observation. The only possible changes are client writes to its members. */
 export interface ObservedCluster extends AsyncDisposable {
-  readonly eyes: ExtensiblePorts;
+  readonly observationPorts: ExtensiblePorts;
   readonly reach: ClusterConnection;
 }
 
@@ -99,10 +99,10 @@ export class SshPools implements AsyncDisposable {
   }
 
   /** The pool for one SSH user on one cluster. */
-  to(way: ClusterTarget): SshPool {
-    if (this.#shared !== undefined) return this.#shared.to(way);
-    const key = `${clusterPrefix(way.description)} ${way.login.user}`;
-    const opened = this.#opened.get(key) ?? createSshPool(way);
+  to(route: ClusterTarget): SshPool {
+    if (this.#shared !== undefined) return this.#shared.to(route);
+    const key = `${clusterPrefix(route.description)} ${route.login.user}`;
+    const opened = this.#opened.get(key) ?? createSshPool(route);
     this.#opened.set(key, opened);
     return opened;
   }
@@ -172,16 +172,16 @@ export function openCluster(access: RunTarget): OpenCluster {
 }
 
 /** Opens a cluster without a run, for observations and client requests. */
-export function openForObservation(way: ClusterTarget): ObservedCluster {
-  const { observer, reach, clock, deadlines, close } = connectCluster(way);
-  const { inspect } = new MemberInspector(way.service, reach);
+export function openForObservation(route: ClusterTarget): ObservedCluster {
+  const { observer, reach, clock, deadlines, close } = connectCluster(route);
+  const { inspect } = new MemberInspector(route.service, reach);
   return {
-    eyes: {
+    observationPorts: {
       eyes: observer,
       clock,
       deadlines,
       inspect,
-      driver: observerOf(way.service, reach, way.acceptedLosses),
+      driver: observerOf(route.service, reach, route.acceptedLosses),
     },
     reach,
     [Symbol.asyncDispose]: close,
@@ -189,15 +189,15 @@ export function openForObservation(way: ClusterTarget): ObservedCluster {
 }
 
 /** EC2's view of a cluster, and the SSH sessions to its machines. `readMemberMs` is called for each query. */
-function connectCluster(way: ClusterTarget, readMemberMs = () => way.memberMs) {
-  const { clients, description, service, sshPools } = way;
+function connectCluster(route: ClusterTarget, readMemberMs = () => route.memberMs) {
+  const { clients, description, service, sshPools } = route;
   const { ec2, ec2Reads } = clients;
   const clock = runnerClock();
   const now = (): number => clock.now();
-  const provisioning = requireProvisioning(way);
+  const provisioning = requireProvisioning(route);
   const instanceTags = provisioning.instanceTags(description);
-  const site: ClusterSite = { ...description, tags: way.tags, instanceTags };
-  const sshPool = sshPools?.to(way) ?? createSshPool(way);
+  const site: ClusterSite = { ...description, tags: route.tags, instanceTags };
+  const sshPool = sshPools?.to(route) ?? createSshPool(route);
   const deadlines = new DeadlineExtension();
   const { extraMs } = deadlines;
   const sessionOf = (instance: string): Promise<SshSession> =>
@@ -224,7 +224,7 @@ function connectCluster(way: ClusterTarget, readMemberMs = () => way.memberMs) {
     forgetSecrets: () => {
       secrets = memoize(readSecrets);
     },
-    operatorOnly: memoize(() => readOperatorSecrets(way)),
+    operatorOnly: memoize(() => readOperatorSecrets(route)),
     forward: createForwarder(sessionOf, observer),
     run: async (node, script) =>
       runScript(await sessionOf(await observer.instanceOf(node, sameMomentMs)), script),

@@ -92,13 +92,13 @@ export class RestoredLogins {
   }
 
   async #sayLost(): Promise<void> {
-    const { say, typed } = this.#session;
+    const { say, hints } = this.#session;
     const losses = listLosses(await readLoginEntries(this.#session));
     const own = losses.filter(({ restore }) => restore === this.#source.restore);
     for (const [application, grant] of new Map(own.map((one) => [one.application, one.grant]))) {
       const prefix = grant === undefined ? null : this.#logins.readPrefix(grant);
       const option = prefix === null ? '' : ` --prefix ${shellWord(prefix)}`;
-      const command = typed.other('access', `issue ${application}${option}`);
+      const command = hints.other('access', `issue ${application}${option}`);
       say(`The data lacks the newest login of ${application}. Issue it again: ${command}`);
     }
   }

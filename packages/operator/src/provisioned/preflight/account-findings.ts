@@ -1,19 +1,19 @@
 import { operatorPolicy } from '@moult/aws';
 import {
-  availableZones,
+  listAvailableZones,
   type CallerIdentity,
   type Clients,
-  clockOffset,
-  deniedActions,
-  deniedCalls,
-  diskKey,
+  measureClockOffset,
+  listDeniedActions,
+  listDeniedCalls,
+  readDiskKey,
   diskKeyPolicy,
   findImage,
   findInstanceType,
   isStandardType,
-  processorQuota,
+  readProcessorQuota,
   quotasBeside,
-  vpcQuota,
+  readVpcQuota,
 } from '@moult/aws/internal';
 import { partitionOf } from '@moult/cluster-stack/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
@@ -65,7 +65,7 @@ export async function runAccountChecks(parts: Parts, need: Need): Promise<readon
     const { sessionToken, expiration } = await clients.ec2.config.credentials();
     return judgeCredentials({ ...identity, sessionToken, expiration }, now());
   });
-  const clock = runCheck('clock', async () => judgeClock(await clockOffset(clients.sts, now)));
+  const clock = runCheck('clock', async () => judgeClock(await measureClockOffset(clients.sts, now)));
   if (cloud === 'local') return Promise.all([credentials, clock]);
   const quotas = quotasBeside(clients.ec2Reads);
   try {
@@ -79,7 +79,7 @@ export async function runAccountChecks(parts: Parts, need: Need): Promise<readon
         ? []
         : [
             runCheck('quota of VPCs', async () =>
-              judgeQuota(await vpcQuota(quotas, clients.ec2Reads, identity.account), need.vpcs),
+              judgeQuota(await readVpcQuota(quotas, clients.ec2Reads, identity.account), need.vpcs),
             ),
           ]),
       runCheck('quota of processors', async () => {
@@ -91,7 +91,7 @@ export async function runAccountChecks(parts: Parts, need: Need): Promise<readon
           };
         const type = await findInstanceType(clients.ec2Reads, need.instanceType);
         return judgeQuota(
-          await processorQuota(quotas, clients.ec2Reads),
+          await readProcessorQuota(quotas, clients.ec2Reads),
           need.instances * (type?.processors ?? 1),
         );
       }),
@@ -114,7 +114,7 @@ async function checkPermissions(parts: Parts, { description }: Need): Promise<Fi
     ...(parts.readsAlarms === true ? { readsAlarms: true } : {}),
     ...networkScope(config, description),
   });
-  const denied = await deniedActions(clients.iam, { arn: identity.arn, policy });
+  const denied = await listDeniedActions(clients.iam, { arn: identity.arn, policy });
   return judgePermissions(denied, `required permissions: ${hints.other('policy')}`);
 }
 
@@ -123,13 +123,13 @@ async function checkPermissions(parts: Parts, { description }: Need): Promise<Fi
  * launches the instance.
  */
 async function checkDiskEncryption({ clients, identity }: Parts): Promise<Finding> {
-  const key = await diskKey(clients.ec2Reads);
+  const key = await readDiskKey(clients.ec2Reads);
   if (key === null) return judgeDiskKey(key, []);
   const policy = diskKeyPolicy(key?.arn ?? '*');
   const all = policy.Statement.flatMap(({ Action }) => Action);
   if (key === undefined) return judgeDiskKey(key, all);
   // If the caller may not run the IAM simulation, all required actions are reported as possibly denied.
-  const denied = await deniedActions(clients.iam, { arn: identity.arn, policy }).catch(() => all);
+  const denied = await listDeniedActions(clients.iam, { arn: identity.arn, policy }).catch(() => all);
   return judgeDiskKey(key, denied);
 }
 
@@ -138,7 +138,7 @@ async function checkDryRuns(parts: Parts, need: Need): Promise<Finding> {
   const { clients, config } = parts;
   const { description, instanceType } = need;
   const [[zone = ''], image] = await Promise.all([
-    config.zones ?? availableZones(clients.ec2Reads),
+    config.zones ?? listAvailableZones(clients.ec2Reads),
     findImage(clients.ec2Reads, parts.image, config.imageId === 'by-name' ? undefined : config.imageId),
   ]);
   const [node] = description?.nodes ?? [];
@@ -151,7 +151,7 @@ async function checkDryRuns(parts: Parts, need: Need): Promise<Finding> {
           subnetId: node.subnetId,
           ...(description.network === undefined ? {} : { securityGroupId: description.securityGroupId }),
         };
-  const denied = await deniedCalls(clients.ec2Reads, {
+  const denied = await listDeniedCalls(clients.ec2Reads, {
     ...parts.id,
     tags: { ...parts.tags },
     stack: description === null ? { vpcs: need.vpcs, zone } : null,

@@ -1,4 +1,4 @@
-import { callerIdentity } from '@moult/aws/internal';
+import { readCallerIdentity } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { CommandFailed } from '@moult/service';
 import { findingLine } from './finding.js';
@@ -19,7 +19,7 @@ export async function checkAccount(
   if (check.cloud === 'local') return;
   const { id, clients, config } = check;
   const [identity, need] = await Promise.all([
-    callerIdentity(clients.sts),
+    readCallerIdentity(clients.sts),
     needHere(clients.ec2Reads, id, config, current),
   ]);
   const findings = await runAccountChecks({ ...check, identity, now: Date.now }, need);

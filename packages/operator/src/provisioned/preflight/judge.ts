@@ -8,7 +8,7 @@ const commandMs = 3_600_000;
 const clockMs = { warning: 150_000, refused: 300_000 };
 
 /** The credentials in use, as the SDK reports them. */
-export interface CredentialsSeen {
+export interface ObservedCredentials {
   readonly arn: string;
   readonly account: string;
   readonly sessionToken?: string | undefined;
@@ -16,7 +16,7 @@ export interface CredentialsSeen {
 }
 
 /** Reports the identity of the credentials, and whether they expire before the command finishes. Pure. */
-export function judgeCredentials(seen: CredentialsSeen, now: number): Finding {
+export function judgeCredentials(seen: ObservedCredentials, now: number): Finding {
   const subject = 'credentials';
   const who = `${seen.arn} of account ${seen.account}`;
   if (seen.expiration === undefined) {

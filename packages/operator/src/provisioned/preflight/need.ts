@@ -1,4 +1,4 @@
-import { clusterInstances, listVpcs } from '@moult/aws/internal';
+import { listClusterInstances, listVpcs } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { EC2Client } from '@aws-sdk/client-ec2';
 import type { Config } from '../../config/config.js';
@@ -31,7 +31,7 @@ export async function needHere(
   config: Config,
   description: ClusterDescription | null,
 ): Promise<Need> {
-  const [vpcs, instances] = await Promise.all([listVpcs(ec2), clusterInstances(ec2, own)]);
+  const [vpcs, instances] = await Promise.all([listVpcs(ec2), listClusterInstances(ec2, own)]);
   return needBeside(config, {
     vpcs: vpcs.filter(
       ({ environment, cluster }) => environment === own.environment && cluster === own.cluster,

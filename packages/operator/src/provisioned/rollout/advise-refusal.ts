@@ -41,9 +41,9 @@ const avoidedByReplace: ReadonlySet<Refusal['kind']> = new Set<Refusal['kind']>(
 export function adviseRefusal(
   {
     release,
-    typed,
+    hints,
     current,
-  }: { readonly release: DesiredDeployment; readonly typed: CommandHints; readonly current: string },
+  }: { readonly release: DesiredDeployment; readonly hints: CommandHints; readonly current: string },
   request: RolloutRequest,
   refused: Refused,
 ): Awaited<ReturnType<Target['advise']>> {
@@ -58,7 +58,7 @@ export function adviseRefusal(
     ({ kind }) => curedByRepair.has(kind) || (isRepair && avoidedByReplace.has(kind)),
   );
   if (!needsRepair || repair?.comesFirst === undefined)
-    return adviseOtherwise({ release, typed, current }, request, refused);
+    return adviseOtherwise({ release, hints, current }, request, refused);
   const said = refusals.map(describeRefusal);
   return {
     sentences: [...describeCauses(refused.seen), ...repair.problems.filter((one) => !said.includes(one))],
@@ -77,22 +77,22 @@ function adviseIfRebuildBlocked(
 }
 
 function adviseOtherwise(
-  { release, typed, current }: Parameters<typeof adviseRefusal>[0],
+  { release, hints, current }: Parameters<typeof adviseRefusal>[0],
   { intent, last }: RolloutRequest,
   { refusals, seen, repair }: Refused,
 ): Awaited<ReturnType<Target['advise']>> {
   if (intent !== 'upgrade' || findUndecidedNodes(last.progress, repair).length > 0)
-    return { sentences: [], next: typed.other('status') };
+    return { sentences: [], next: hints.other('status') };
   const isMemberDown = seen.service.members.some(({ answer }) => answer.kind === 'silent');
-  const version = adviseIntermediateVersion({ release, typed }, refusals, current);
+  const version = adviseIntermediateVersion({ release, hints }, refusals, current);
   if (version !== null && !isMemberDown) return { sentences: [version.sentence], next: version.next };
   const { record } = last.pointer;
   if (record !== null && hasLeftNodesOut(last.progress))
-    return { sentences: [], next: recoveryCommand(record, { release: release.name, typed }) };
+    return { sentences: [], next: recoveryCommand(record, { release: release.name, hints }) };
   // Some services change version only while all members are up, so the advice is to repair the cluster with the previous release first.
   const needsRepair = isMemberDown && refusals.every(({ kind }) => kind === 'version-path');
   return {
     sentences: [],
-    next: needsRepair ? typed.by(release.previous?.name ?? release.name, 'create') : typed.other('status'),
+    next: needsRepair ? hints.by(release.previous?.name ?? release.name, 'create') : hints.other('status'),
   };
 }

@@ -29,7 +29,7 @@ import { refuseRunningTerraform } from '../stack/refuse-running-terraform.js';
 import { refuseUnsafeCreation } from '../stack/refuse-unsafe-creation.js';
 import { findApplicablePlan, type LastPlan, planStackChanges } from '../stack/planned-changes.js';
 import { Stack, writeConfiguration } from '../stack/stack.js';
-import { strayLines } from '../stack/stray-states.js';
+import { describeStrayStates } from '../stack/stray-states.js';
 import {
   describeDataVolumes,
   grownLines,
@@ -138,7 +138,7 @@ export async function applyStackWithSecrets(
 
 async function claim(session: ClusterSession): Promise<void> {
   const stores = storesOf(session);
-  await refuseRunningTerraform(stores.records, session.typed);
+  await refuseRunningTerraform(stores.records, session.hints);
   if (!isDefined(session.release)) await refuseDefinedCluster(stores);
   await claimCluster(stores, session.release.service.name);
 }
@@ -150,7 +150,7 @@ async function finishApply(
   before: ClusterDescription | null,
   now: ClusterDescription,
 ): Promise<void> {
-  await holdServiceAddresses(storesOf(session).ec2, now, session.typed);
+  await holdServiceAddresses(storesOf(session).ec2, now, session.hints);
   const known = before === null ? [] : clientLines(before);
   for (const line of clientLines(now)) if (!known.includes(line)) session.say(line);
   if (request.resize !== undefined && now.resize !== undefined) await fitSecrets(session, now);
@@ -216,7 +216,7 @@ export async function planStack(
 
 async function sayStrays(session: ClusterSession, state: StackState | null): Promise<void> {
   const at = { ...clusterId(session), bucket: session.stateBucket };
-  for (const line of await strayLines(session.clients.s3, at, state)) session.say(line);
+  for (const line of await describeStrayStates(session.clients.s3, at, state)) session.say(line);
 }
 
 async function chooseWithKept(
@@ -228,7 +228,7 @@ async function chooseWithKept(
   const existing = state?.description ?? null;
   const chosen = await chooseSpec(session, existing, { ...request, kept: kept ?? undefined });
   const volumes = kept?.volumes ?? {};
-  refuseStrays(chosen.spec, volumes, session.typed);
+  refuseStrays(chosen.spec, volumes, session.hints);
   const holdsData = kept !== null && kept.block !== null;
   await refuseUnsafeCreation(session, chosen, { stack: existing, holdsData });
   const spec = await withExisting(session, request, chosen.spec, { state, volumes });

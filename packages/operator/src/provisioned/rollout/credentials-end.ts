@@ -1,4 +1,4 @@
-import { credentialsExpiry } from '@moult/aws/internal';
+import { readCredentialsExpiry } from '@moult/aws/internal';
 import { credentialsWarnings } from '@moult/rolling-upgrade/internal';
 import type { ClusterSession } from '../session/cluster-session.js';
 import { neededMs } from '../../rollout/observe-until-healthy.js';
@@ -10,6 +10,6 @@ export async function sayCredentialsEnd({
   say,
 }: Pick<ClusterSession, 'clients' | 'now' | 'say'>): Promise<void> {
   const at = now().getTime();
-  const end = await credentialsExpiry(clients.ec2Reads, { now: at, neededMs });
+  const end = await readCredentialsExpiry(clients.ec2Reads, { now: at, neededMs });
   for (const warning of credentialsWarnings(end, at)) say(`warning: ${warning}`);
 }

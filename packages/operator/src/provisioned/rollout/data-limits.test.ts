@@ -3,7 +3,7 @@ import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { type LimitVerdict, requireCapability } from '@moult/service';
 import { expect, test } from 'vitest';
 import { recordControl } from '../../rollout/control-run.js';
-import { currentRun, journalOf, runToResume } from '../../operations/current-run.js';
+import { observeCurrentRun, journalOf, runToResume } from '../../operations/current-run.js';
 import { BackupAccount } from '../../testing/backup-account.js';
 import { recordHaltedRun } from '../../testing/stopped-run.js';
 import { description } from '../../testing/test-session.js';
@@ -32,7 +32,7 @@ async function setUp(verdict: LimitVerdict) {
   const target = stackTarget(session, { description, image, strategy: 'swap', observed });
   const execute = () =>
     target.deployment.execute('run', plan, () => Promise.reject(new Error('the run began')));
-  return { session, steps, target, observed, execute, last: await currentRun(recordsOf(session)) };
+  return { session, steps, target, observed, execute, last: await observeCurrentRun(recordsOf(session)) };
 }
 
 test('limits that the data exceeds refuse an upgrade and a rollback, but no repair', async () => {

@@ -2,7 +2,7 @@ import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { Intent, Observation, Plan } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type LimitVerdict } from '@moult/service';
 import { reasonPlaceholder } from '../../render/command-hints.js';
-import { currentRun } from '../../operations/current-run.js';
+import { observeCurrentRun } from '../../operations/current-run.js';
 import { type ClusterSession, recordsOf } from '../session/cluster-session.js';
 import { withClusterLease } from '../stack/with-cluster-lease.js';
 import { openObservedCluster } from './open-run.js';
@@ -54,12 +54,12 @@ export async function applyDataLimits(
   const verdict = await readVerdict(session, stack, intent);
   // A run stops no member while the others are unreachable, and may be needed to bring one back.
   if (verdict.kind === 'fits' || verdict.kind === 'unknown') return;
-  const { phase, plan } = (await currentRun(recordsOf(session))).progress;
+  const { phase, plan } = (await observeCurrentRun(recordsOf(session))).progress;
   // An abort replaces no further node, and is the way out of the refusal below.
   if (phase.kind === 'aborting') return;
   if (verdict.kind === 'refused') {
     const isResumed = plan !== null && phase.kind !== 'finished';
-    const next = isResumed ? session.typed.other('abort', reasonPlaceholder) : undefined;
+    const next = isResumed ? session.hints.other('abort', reasonPlaceholder) : undefined;
     throw CommandFailed.of('setting-refused', 4, verdict.because, next);
   }
   await withClusterLease(session, async (leased) => {

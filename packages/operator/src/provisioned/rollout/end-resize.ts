@@ -1,9 +1,9 @@
-import { clusterInstances, markVolumesRemoved, updateMemberTags } from '@moult/aws/internal';
+import { listClusterInstances, markVolumesRemoved, updateMemberTags } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { countNodesAfter } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
 import { reasonPlaceholder } from '../../render/command-hints.js';
-import { currentRun, type RunSeen, runUnderWay } from '../../operations/current-run.js';
+import { observeCurrentRun, type ObservedRun, runUnderWay } from '../../operations/current-run.js';
 import { recordCleanup } from '../../operations/records.js';
 import { requireProvisioning } from '../release/desired-deployment.js';
 import { clusterId, type ClusterSession, recordsOf } from '../session/cluster-session.js';
@@ -15,7 +15,7 @@ import { endFounding } from './finish-creation.js';
 import { updateOutputs } from './update-outputs.js';
 
 /** How many nodes a stack keeps if its resize ends now, according to the journal. Null while a run is unfinished. Pure. */
-export function countKeptNodes({ resize, nodes }: ClusterDescription, last: RunSeen): number | null {
+export function countKeptNodes({ resize, nodes }: ClusterDescription, last: ObservedRun): number | null {
   const { plan } = last.progress;
   if (runUnderWay(last) !== null) return null;
   if (resize === undefined) return nodes.length;
@@ -29,7 +29,7 @@ export async function endResize(
   stack: ClusterDescription,
   { onResized }: Pick<StackRequest, 'onResized'> = {},
 ): Promise<ClusterDescription> {
-  const count = countKeptNodes(stack, await currentRun(recordsOf(session))) ?? stack.nodes.length;
+  const count = countKeptNodes(stack, await observeCurrentRun(recordsOf(session))) ?? stack.nodes.length;
   const resize = { from: count, to: count, after: '' };
   const beforeApply = async (leased: ClusterSession, state: StackState | null): Promise<void> => {
     await releaseNodes(leased, state, count);
@@ -49,21 +49,21 @@ export async function endResize(
 async function releaseNodes(session: ClusterSession, state: StackState | null, count: number): Promise<void> {
   const {
     clients: { ec2Reads },
-    typed,
+    hints,
   } = session;
   const before = state?.description ?? null;
-  const last = await currentRun(recordsOf(session));
+  const last = await observeCurrentRun(recordsOf(session));
   if (before === null || countKeptNodes(before, last) !== count)
-    throw CommandFailed.of('under-way', 3, 'Another command has changed the cluster.', typed.other('status'));
+    throw CommandFailed.of('under-way', 3, 'Another command has changed the cluster.', hints.other('status'));
   const { resize: _, ...stack } = { ...before, nodes: before.nodes.slice(0, count) };
   const names = stack.nodes.map(({ name }) => name);
-  const instances = (await clusterInstances(ec2Reads, clusterId(session))).filter(
+  const instances = (await listClusterInstances(ec2Reads, clusterId(session))).filter(
     ({ node }) => node !== undefined,
   );
   const left = instances.filter(({ node = '' }) => !names.includes(node)).map(({ id }) => id);
   if (left.length > 0) {
     const because = `The resize ends once you have terminated ${left.join(', ')}, whose node is not a member.`;
-    throw CommandFailed.of('resize-unfinished', 3, because, typed.other('abort', reasonPlaceholder));
+    throw CommandFailed.of('resize-unfinished', 3, because, hints.other('abort', reasonPlaceholder));
   }
   const volumes = [...findSurplusVolumes(state, count).values()];
   await markVolumesRemoved(ec2Reads, volumes);

@@ -33,12 +33,12 @@ export async function executeOnStack(
       'under-way',
       3,
       'Another command has ended the resize.',
-      session.typed.other('status'),
+      session.hints.other('status'),
     );
   // A resumed run claims the service addresses again, because that of a node without an instance may have been released while the run
   // was stopped.
   if (stack.isResumed === true)
-    await holdServiceAddresses(session.clients.ec2Reads, description, session.typed);
+    await holdServiceAddresses(session.clients.ec2Reads, description, session.hints);
   await requireRunLogins(session, description, plan);
   await applyDataLimits(session, description, plan);
   const { service } = release;

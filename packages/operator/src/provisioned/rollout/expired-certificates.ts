@@ -37,7 +37,7 @@ export async function adviseExpiry(session: ClusterSession): Promise<Omit<Repair
       : `The members' certificates expired on ${dateText(end)}`;
   return {
     problems: [`${state}. The next command restarts the members with new ones, and keeps the data.`],
-    next: session.typed.other('renew-certificates'),
+    next: session.hints.other('renew-certificates'),
     comesFirst: true,
   };
 }

@@ -1,8 +1,8 @@
 import {
-  clusterInstances,
+  listClusterInstances,
   initialisedCommand,
   markFounding,
-  volumeUses,
+  readVolumeUses,
   withdrawInitialise,
 } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
@@ -10,7 +10,7 @@ import { CommandFailed } from '@moult/service';
 import { type ClusterSession, clusterId, storesOf, secretsOf, runnerOf } from '../session/cluster-session.js';
 import { openObservedCluster } from './open-run.js';
 import type { ObservedCluster } from '../engine/open-cluster.js';
-import { accessContext, allowedOperatorSecrets } from '../session/cluster-secrets.js';
+import { accessContext, openAllowedOperatorSecrets } from '../session/cluster-secrets.js';
 import { omitNewNodes } from '../session/resize-state.js';
 import { nodesOf } from '../engine/release-of.js';
 import { adviseLostSecrets } from '../stack/ensure-secrets.js';
@@ -23,12 +23,12 @@ import { restoreSharedSecret } from './restore-shared-secret.js';
 import { summariseDataRepairs } from '../../render/data-repair-lines.js';
 import { type ClusterSummary, saySummary, summarise } from './summary.js';
 import { type ClusterValues, clusterValues } from '../../rollout/members.js';
-import { type Patience, readWithRetry, writeWithRetry } from './trial-value.js';
+import { type RetryControl, readWithRetry, writeWithRetry } from './trial-value.js';
 import type { Runner } from '../../rollout/managed-cluster.js';
 import { sshRoute } from '../../account/ssh-route.js';
 import { reportOutcome } from '../../program/outcome.js';
 import { requireProvisioning } from '../release/desired-deployment.js';
-import { clusterCautions } from '../stack/cluster-cautions.js';
+import { listClusterCautions } from '../stack/cluster-cautions.js';
 
 /** After a creation: withdraws the permission to format volumes and bootstrap, and tests a write on every member. */
 export async function finishCreation(
@@ -42,7 +42,7 @@ export async function finishCreation(
   );
   await using opened = await openObservedCluster(session, description);
   const refusal = await enableAuthentication(session, description, opened);
-  if (refusal !== null) throw CommandFailed.of('access-refused', 3, refusal, session.typed.other('status'));
+  if (refusal !== null) throw CommandFailed.of('access-refused', 3, refusal, session.hints.other('status'));
   // Compares the stored shared secret (such as Consul's gossip key) with the members', because members that reuse data from a destroyed
   // cluster may have another one.
   await restoreSharedSecret(session, description);
@@ -50,8 +50,8 @@ export async function finishCreation(
   const summary = await describeCluster(session, description, opened);
   const { service } = session.release;
   if (service.keyValue !== undefined) {
-    const patience = { clock: opened.eyes.clock, stop: session.interrupts.first };
-    await runSmokeTest(runnerOf(session), clusterValues(service, opened.reach), patience);
+    const polling = { clock: opened.observationPorts.clock, stop: session.interrupts.first };
+    await runSmokeTest(runnerOf(session), clusterValues(service, opened.reach), polling);
   }
   saySummary(summary, requireProvisioning(session.release), session.say, session.release.service.roleNames);
   return summary;
@@ -79,8 +79,8 @@ export async function endFounding(
   const { ec2Reads } = session.clients;
   const volumes = nodes.map(({ volumeId }) => volumeId);
   const [instances, existing] = await Promise.all([
-    clusterInstances(ec2Reads, clusterId(session)),
-    volumeUses(ec2Reads, volumes),
+    listClusterInstances(ec2Reads, clusterId(session)),
+    readVolumeUses(ec2Reads, volumes),
   ]);
   const ids = instances.map(({ id }) => id);
   // Deleting a tag is idempotent, so it may use the client that retries.
@@ -118,7 +118,7 @@ export async function sayCluster(
 export async function describeCluster(
   session: ClusterSession,
   description: ClusterDescription,
-  { eyes: observer }: Pick<ObservedCluster, 'eyes'>,
+  { observationPorts: observer }: Pick<ObservedCluster, 'observationPorts'>,
 ): Promise<ClusterSummary> {
   const { clients, cloud, config, release } = session;
   const { cluster, network, launchTemplate: template } = description;
@@ -128,9 +128,9 @@ export async function describeCluster(
     template,
     network,
   });
-  session.onSeen?.({ kind: 'nodes', seen });
+  session.onObservation?.({ kind: 'nodes', seen });
   const [instances, ofSecrets] = await Promise.all([
-    clusterInstances(clients.ec2Reads, clusterId(session)),
+    listClusterInstances(clients.ec2Reads, clusterId(session)),
     readCautions(session),
   ]);
   const cautions = [...ofSecrets, ...(await readImageCautions(session, instances))];
@@ -138,7 +138,7 @@ export async function describeCluster(
   const route = sshRoute({ ...config, cloud, user, auth: await session.login() });
   const summary = {
     ...summarise(description, { seen, instances, cautions }, route, config),
-    ...summariseDataRepairs(seen, session.typed),
+    ...summariseDataRepairs(seen, session.hints),
   };
   const repair = repairAdvice(session, await addInitialSize(session, omitNewNodes(description)), seen);
   // A cluster without instances may not have its secrets yet.
@@ -152,17 +152,17 @@ export async function describeCluster(
 export function readCautions(session: ClusterSession): Promise<readonly string[]> {
   const { service } = session.release;
   const [isRotating, now] = [session.operations?.request.command === 'rotate', session.now().getTime()];
-  return clusterCautions(storesOf(session), { service, hints: session.typed, isRotating, now });
+  return listClusterCautions(storesOf(session), { service, hints: session.hints, isRotating, now });
 }
 
 async function runSmokeTest(
   { holder, say, hints }: Runner,
   members: ClusterValues,
-  patience: Patience,
+  polling: RetryControl,
 ): Promise<void> {
   const values = new Map([['moult/created', `written by ${holder}`]]);
-  await writeWithRetry(members, values, patience);
-  const unread = await readWithRetry(members, values, patience);
+  await writeWithRetry(members, values, polling);
+  const unread = await readWithRetry(members, values, polling);
   if (unread.length > 0) {
     const because = `A written value cannot be read back: ${unread.join(', ')}.`;
     throw CommandFailed.of('value-not-readable', 3, because, hints.other('status'));
@@ -179,7 +179,7 @@ async function enableAuthentication(
   const { access } = session.release.service;
   const secrets = secretsOf(session);
   // A caller without access to the operator-only secrets cannot have created the cluster with authentication.
-  if (access === undefined || (await allowedOperatorSecrets(secrets)) === undefined) return null;
+  if (access === undefined || (await openAllowedOperatorSecrets(secrets)) === undefined) return null;
   const enabled = await access.enable(accessContext(secrets, description, reach, session.now()), 'if-wanted');
   if (enabled.kind === 'refused') return enabled.because;
   if (enabled.kind === 'enabled') session.say('members now require authentication');

@@ -1,4 +1,9 @@
-import { clusterInstances, type FileSystemSize, fileSystemSize, growFileSystem } from '@moult/aws/internal';
+import {
+  listClusterInstances,
+  type FileSystemSize,
+  measureFileSystemSize,
+  growFileSystem,
+} from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { type Clock, errorMessage } from '@moult/rolling-upgrade/internal';
 import { cautionLine } from '../../render/plan-lines.js';
@@ -43,7 +48,7 @@ export async function findGrowths(
   description: ClusterDescription,
   wantedGiB: number,
 ): Promise<readonly Growth[]> {
-  const instances = await clusterInstances(session.clients.ec2Reads, clusterId(session));
+  const instances = await listClusterInstances(session.clients.ec2Reads, clusterId(session));
   const running = instances.filter(({ state }) => state === 'running');
   if (running.length === 0) return [];
   await using own = new SshPools();
@@ -52,7 +57,7 @@ export async function findGrowths(
     running.map(async ({ id, node }) => {
       const size = await pool
         .open(id, sshMs)
-        .then(fileSystemSize)
+        .then(measureFileSystemSize)
         .catch(() => null);
       const growth = size === null ? null : growthOf(size, wantedGiB);
       return growth === null || node === undefined ? [] : [{ node, instance: id, ...growth }];
@@ -77,11 +82,11 @@ export async function growFileSystems(
   await withClusterLease(from, async ({ session, signals, still }) => {
     await using sshPools = new SshPools(session.sshPools);
     const way = { ...(await buildConnectionTarget(session, description)), sshPools };
-    const { eyes } = openForObservation(way);
+    const { observationPorts } = openForObservation(way);
     const release = { cluster: description.cluster, nodes: nodesOf(description) };
     await growEach(growths, {
       mayStop: session.cloud.kind === 'local',
-      clock: eyes.clock,
+      clock: observationPorts.clock,
       say: session.say,
       grow: async ({ instance, toGiB }, mode) => {
         signals.leave.throwIfAborted();
@@ -90,7 +95,11 @@ export async function growFileSystems(
         return growFileSystem(ssh, { bytes: toGiB * gib, mode });
       },
       healthy: async (wait) => {
-        const seen = await observeUntilHealthy(eyes, release, wait === 'wait' ? recoveryObservations : 1);
+        const seen = await observeUntilHealthy(
+          observationPorts,
+          release,
+          wait === 'wait' ? recoveryObservations : 1,
+        );
         const { members } = seen.service;
         return new Map(members.map(({ node, answer }) => [node, answer.kind !== 'silent' && answer.healthy]));
       },

@@ -16,7 +16,7 @@ test.each([
   const DescribeInstancesCommand = { Reservations: [{ Instances: instances }] };
   const { session } = recordedSession({ DescribeImagesCommand, DescribeInstancesCommand });
   const { ports } = new Scenario({ seed: 1, nodes: 3, running: 'nothing' }).hands();
-  const { warnings = [] } = await describeCluster(session, description, { eyes: ports });
+  const { warnings = [] } = await describeCluster(session, description, { observationPorts: ports });
   expect(warnings.filter((one) => one.startsWith('The image'))).toEqual(
     warning === null ? [] : [expect.stringContaining(warning)],
   );

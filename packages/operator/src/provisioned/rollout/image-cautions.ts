@@ -1,6 +1,6 @@
 import type { ClusterInstance } from '@moult/aws/internal';
 import { listImages } from '@moult/image-builder/internal';
-import { errorMessage, type ServiceSeen } from '@moult/rolling-upgrade/internal';
+import { errorMessage, type ObservedService } from '@moult/rolling-upgrade/internal';
 import type { ServiceDefinition } from '@moult/service';
 import { isDefined } from '../release/desired-deployment.js';
 import type { ChosenImage } from '../session/choose-image.js';
@@ -8,11 +8,11 @@ import type { ClusterSession } from '../session/cluster-session.js';
 
 /** Warns about each image that nodes run and a repair can no longer launch. */
 export async function readImageCautions(
-  { clients, release, typed }: Pick<ClusterSession, 'clients' | 'release' | 'typed'>,
+  { clients, release, hints }: Pick<ClusterSession, 'clients' | 'release' | 'hints'>,
   instances: readonly Pick<ClusterInstance, 'image' | 'node'>[],
 ): Promise<readonly string[]> {
   // Without --refresh, a definition's build insists on the pinned image.
-  const build = isDefined(release) ? typed.other('build', '--refresh') : typed.build?.(release.image);
+  const build = isDefined(release) ? hints.other('build', '--refresh') : hints.build?.(release.image);
   const remedy = `A failed node can be replaced only with another build of it${build === undefined ? '.' : `: ${build}`}`;
   const cautions = [...new Set(instances.map(({ image }) => image))].map(async (imageId) => {
     const nodes = instances.flatMap(({ image, node }) => (image === imageId ? (node ?? []) : []));
@@ -30,13 +30,13 @@ export async function readImageCautions(
 
 /** Adds a target's warnings to an observation, and those about what its image changes for the members. Pure. */
 export function addCautions(
-  seen: ServiceSeen,
+  seen: ObservedService,
   { provisioning }: Pick<ServiceDefinition, 'provisioning'>,
   {
     image,
     cautions = [],
   }: { readonly image: Pick<ChosenImage, 'syncsWrites'>; readonly cautions?: readonly string[] },
-): ServiceSeen {
+): ObservedService {
   const changes = image.syncsWrites === true ? provisioning?.describeSyncedWrites?.(seen) : undefined;
   return { ...seen, cautions: [...(seen.cautions ?? []), ...cautions, ...(changes ?? [])] };
 }

@@ -8,7 +8,7 @@ import { adviseIntermediateVersion } from './intermediate-version.js';
 const image = { name: 'consul', version: 'v3' };
 const session = {
   release: { name: 'infra-v3', service: consulLoopback, image } as DesiredDeployment,
-  typed: commandHints('infra-v3', 'upgrade', 'nx'),
+  hints: commandHints('infra-v3', 'upgrade', 'nx'),
 };
 const step = (node: string, from: string, next?: string): Refusal => ({
   kind: 'version-path',

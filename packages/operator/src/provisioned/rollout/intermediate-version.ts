@@ -13,7 +13,7 @@ export interface IntermediateVersion {
  * release changes too, it advises doing that first at the current version, which can be rolled back.
  */
 export function adviseIntermediateVersion(
-  { release, typed }: { readonly release: DesiredDeployment; readonly typed: CommandHints },
+  { release, hints }: { readonly release: DesiredDeployment; readonly hints: CommandHints },
   refusals: readonly Refusal[],
   current: string,
 ): IntermediateVersion | null {
@@ -30,7 +30,7 @@ export function adviseIntermediateVersion(
   if (isDefined(release))
     return {
       sentence: `Set service.version to ${version} first, then build, rehearse and apply that.`,
-      next: typed.other('build'),
+      next: hints.other('build'),
     };
   const { image, service } = release;
   const why = changesRelease
@@ -38,6 +38,6 @@ export function adviseIntermediateVersion(
     : '';
   return {
     sentence: `${why}Build the image ${image.name} ${image.version} with ${service.name} ${version}, then run this command again.`,
-    next: typed.build?.(image, version),
+    next: hints.build?.(image, version),
   };
 }

@@ -1,4 +1,4 @@
-import { type KeptSnapshot, keptSnapshots } from '@moult/aws/internal';
+import { type KeptSnapshot, listKeptSnapshots } from '@moult/aws/internal';
 import { dateText, errorMessage } from '@moult/rolling-upgrade/internal';
 import type { ClusterStores } from '../session/cluster-stores.js';
 import type { Runner } from '../../rollout/managed-cluster.js';
@@ -9,7 +9,7 @@ export async function reportKeptSnapshots(
   plan: string,
   { say, hints }: Runner,
 ): Promise<void> {
-  const all = await keptSnapshots(ec2, id).catch((error: unknown) => {
+  const all = await listKeptSnapshots(ec2, id).catch((error: unknown) => {
     say(`the kept snapshots cannot be listed: ${errorMessage(error)}`);
     return [];
   });

@@ -12,7 +12,7 @@ import { commandHints } from '../../render/command-hints.js';
 import { adviseRefusal } from './advise-refusal.js';
 import { repairAdvice } from './repair-advice.js';
 
-const typed = commandHints('infra-v1', 'status', 'bin');
+const hints = commandHints('infra-v1', 'status', 'bin');
 const losses: readonly Breakage[] = ['volume-deleted', 'directory-emptied', 'volume-from-snapshot'];
 const last = { pointer: { record: null }, progress: { phase: { kind: 'running' } } };
 const withLoader = (kind: 'offline' | 'online') => ({
@@ -26,7 +26,7 @@ function advice({ world }: Scenario, seen: Observation, release: object = withLo
     volumeId: volume,
     serviceAddress: address,
   }));
-  return repairAdvice({ typed, release } as never, { nodes, region: 'r' } as never, seen);
+  return repairAdvice({ hints, release } as never, { nodes, region: 'r' } as never, seen);
 }
 
 /** The `next:` of a refused plan. */
@@ -34,7 +34,7 @@ async function nextOfRefusal(scenario: Scenario, planned: Planned, intent: strin
   if (planned.kind !== 'refused') return null;
   const seen = await scenario.observe();
   const refused = { refusals: planned.refusals, seen, repair: advice(scenario, seen) };
-  const from = { release: { name: 'infra-v1' }, typed, current: 'infra-v1' };
+  const from = { release: { name: 'infra-v1' }, hints, current: 'infra-v1' };
   return adviseRefusal(from as never, { intent, last } as never, refused).next;
 }
 
@@ -62,7 +62,7 @@ async function follow(faults: readonly Breakage[], seed: number): Promise<void> 
   const isRestoredWhole = faults.every((how) => how === 'volume-from-snapshot');
   const hasQuorumOfData =
     isRestoredWhole || faults.filter((how) => losses.includes(how)).length < faults.length / 2;
-  for (let typedSoFar = 0; typedSoFar <= faults.length + 1; typedSoFar += 1) {
+  for (let enteredSoFar = 0; enteredSoFar <= faults.length + 1; enteredSoFar += 1) {
     const upgrade = await scenario.plan('upgrade', scenario.release('2'));
     const { out, next, problems } = advice(scenario, await scenario.observe());
     if (out.length === 0) {
@@ -74,7 +74,7 @@ async function follow(faults: readonly Breakage[], seed: number): Promise<void> 
     const repair = await scenario.plan('heal', scenario.release('1'));
     expect(await nextOfRefusal(scenario, repair, 'heal')).toBeOneOf([null, next]);
     if (!hasQuorumOfData) {
-      expect([next, problems.at(-1)]).toEqual([typed.other('backup', 'list'), `  ${typed.other('restore')}`]);
+      expect([next, problems.at(-1)]).toEqual([hints.other('backup', 'list'), `  ${hints.other('restore')}`]);
       return;
     }
     if (next === undefined) stopHungInstances(scenario, problems.at(-1) ?? '');
@@ -100,8 +100,8 @@ test.each([...ofThree, ...ofFive].map((faults, seed) => ({ faults, seed, name: f
 );
 
 test.each([
-  ['all', typed.other('restore', '--from-survivor')],
-  ['quorum', typed.other('replace', 'kv-1')],
+  ['all', hints.other('restore', '--from-survivor')],
+  ['quorum', hints.other('replace', 'kv-1')],
 ])('if two of five have lost their data and a rebuild needs %s, the advice is %s', async (needs, command) => {
   const scenario = new Scenario({ seed: 1, nodes: 5 });
   for (const node of ['kv-1', 'kv-2']) breakNode(scenario, node, 'directory-emptied');
@@ -121,9 +121,9 @@ test.each([
   scenario.world.time.pass(2 * scenario.world.profile.staleMs);
   const { problems, next } = advice(scenario, await scenario.observe(), release);
   expect(problems.filter((line) => line.startsWith('  '))).toEqual(
-    commands.map((one) => `  ${typed.other(one)}`),
+    commands.map((one) => `  ${hints.other(one)}`),
   );
-  expect(next).toBe(commands.length === 0 ? undefined : typed.other('backup', 'list'));
+  expect(next).toBe(commands.length === 0 ? undefined : hints.other('backup', 'list'));
 });
 
 test.each([[['directory-emptied']], [['directory-emptied', 'directory-emptied']]] as const)(
@@ -147,7 +147,7 @@ test('a restore is offered beside the repair only if no instance is left to repo
     breakNode(scenario, node, 'terminated');
     scenario.world.time.pass(2 * scenario.world.profile.staleMs);
     const { problems } = advice(scenario, await scenario.observe());
-    offers.push(problems.some((line) => line.endsWith(typed.other('restore'))));
+    offers.push(problems.some((line) => line.endsWith(hints.other('restore'))));
   }
   expect(offers).toEqual([false, false, true]);
 });

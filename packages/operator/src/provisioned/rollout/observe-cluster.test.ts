@@ -1,5 +1,5 @@
 import { EC2Client } from '@aws-sdk/client-ec2';
-import type { LookPorts } from '@moult/rolling-upgrade/internal';
+import type { ObservationPorts } from '@moult/rolling-upgrade/internal';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
 import { observeCluster } from './observe-cluster.js';
@@ -32,7 +32,7 @@ function account(ids: readonly string[], now: number): { readonly ec2Reads: EC2C
 test('the observation before a rollout includes protection, settings that would be lost, and the expiry of the credentials', async () => {
   const scenario = new Scenario({ seed: 1, nodes: 3 });
   const seen = await scenario.observe();
-  const ports: LookPorts = {
+  const ports: ObservationPorts = {
     clock: { now: () => seen.at, sleep: () => Promise.resolve() },
     eyes: { cloud: () => Promise.resolve(seen.cloud), guests: () => Promise.resolve(seen.guests) },
     driver: { look: () => Promise.resolve(seen.service) },

@@ -1,6 +1,6 @@
-import { type Clients, credentialsExpiry, lossesAhead, protectionOf } from '@moult/aws/internal';
+import { type Clients, readCredentialsExpiry, listLostSettings, readProtection } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
-import type { LookPorts, Observation, Release } from '@moult/rolling-upgrade/internal';
+import type { ObservationPorts, Observation, Release } from '@moult/rolling-upgrade/internal';
 import { neededMs, observeUntilHealthy } from '../../rollout/observe-until-healthy.js';
 
 /**
@@ -9,7 +9,7 @@ import { neededMs, observeUntilHealthy } from '../../rollout/observe-until-healt
  */
 export async function observeCluster(
   { ec2Reads }: Pick<Clients, 'ec2Reads'>,
-  ports: LookPorts,
+  ports: ObservationPorts,
   release: Pick<Release, 'cluster' | 'nodes' | 'instanceType'> & {
     readonly template: Pick<Release['template'], 'id'>;
     readonly network?: ClusterDescription['network'];
@@ -24,9 +24,9 @@ export async function observeCluster(
     serviceAddress: address,
   }));
   const [credentialsEnd, protection, losses] = await Promise.all([
-    credentialsExpiry(ec2Reads, { now: seen.at, neededMs }),
-    protectionOf(ec2Reads, living),
-    lossesAhead(ec2Reads, nodes, {
+    readCredentialsExpiry(ec2Reads, { now: seen.at, neededMs }),
+    readProtection(ec2Reads, living),
+    listLostSettings(ec2Reads, nodes, {
       instances: living,
       template: release.template.id,
       ...(release.network === undefined ? {} : { publicAddresses: release.network.publicAddresses }),

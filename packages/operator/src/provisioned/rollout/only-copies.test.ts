@@ -57,9 +57,9 @@ test("if the members cannot tell, the node's name accepts the loss", async () =>
 test('an accepted loss needs no accepted downtime', async () => {
   const operator = createCluster(toCopies('solo'));
   const { service } = operator.scenario.world;
-  const look = service.look.bind(service);
+  const observe = service.look.bind(service);
   vi.spyOn(service, 'look').mockImplementation((nodes) => {
-    const seen = look(nodes);
+    const seen = observe(nodes);
     for (const { answer } of seen.members)
       Object.assign(answer, { downtime: [{ name: 'solo', because: 'it has one replica' }] });
     return seen;

@@ -28,9 +28,9 @@ export async function openRun(
     readonly plan?: Plan;
   },
 ): Promise<OpenCluster> {
-  const way = await buildConnectionTarget(session, what.description);
+  const route = await buildConnectionTarget(session, what.description);
   const acceptsLoss = (name: string): boolean => mayLose(name, what.plan, session.acceptedLosses);
-  return openCluster({ ...way, ...what, acceptsLoss, snapshots: join(session.folder, 'snapshots') });
+  return openCluster({ ...route, ...what, acceptsLoss, snapshots: join(session.folder, 'snapshots') });
 }
 
 /** Opens the cluster for observations and client requests. */

@@ -25,7 +25,7 @@ export async function previewStack(
   running: ClusterDescription | null,
   request: StackRequest = {},
 ): Promise<Preview> {
-  const { release, say, typed } = session;
+  const { release, say, hints } = session;
   // The nodes are observed while Terraform plans.
   const observing = observeIfReachable(session, running);
   const settled = observing.catch(() => undefined);
@@ -41,14 +41,14 @@ export async function previewStack(
   for (const line of planned.differs) say(line);
   for (const address of partlyCreated) say(`only partly created: ${address}; create keeps it`);
   if (partlyCreated.length > 0)
-    return withoutNodes(`Terraform can plan the rest after: ${typed.other('create')}`);
+    return withoutNodes(`Terraform can plan the rest after: ${hints.other('create')}`);
   if (running !== null) refuseForbidden(changes, spec);
   await refuseBusyVolumes(session, changes);
   sayStackChanges(say, changeLines(changes, planned.existing === null ? 'new' : 'stands'), 'preview');
   const { id, name, version } = image.image;
   say(`image: ${name} ${version} (${id}), ${release.service.name} ${image.serviceVersion}`);
   if (running === null) return withoutNodes(await describeCreation(session, spec.nodes, id));
-  await refuseWeakerAccess(secretsOf(session), session.release, session.typed);
+  await refuseWeakerAccess(secretsOf(session), session.release, session.hints);
   if (planned.isSshBlocked)
     return withoutNodes(
       'the order of nodes is known once Terraform has opened SSH to this machine',

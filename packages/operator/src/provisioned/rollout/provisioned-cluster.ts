@@ -1,7 +1,7 @@
-import { clusterInstances, type RunRecord, tagKeys, tagOf } from '@moult/aws/internal';
+import { listClusterInstances, type RunRecord, tagKeys, tagOf } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { requireCapability } from '@moult/service';
-import { currentRun, isRunnerGone } from '../../operations/current-run.js';
+import { observeCurrentRun, isRunnerGone } from '../../operations/current-run.js';
 import type { OperationCommand } from '../../operations/operation.js';
 import type {
   Deployment,
@@ -77,9 +77,9 @@ export async function readProvisioned(
   requireCapability(release.service, 'provisioning');
   const records = recordsOf(session);
   const [last, state, found] = await Promise.all([
-    currentRun(records),
+    observeCurrentRun(records),
     readCurrentStackState(session),
-    clusterInstances(clients.ec2Reads, clusterId(session)),
+    listClusterInstances(clients.ec2Reads, clusterId(session)),
   ]);
   const stack = state?.description ?? null;
   const instances = found.map(({ id, tags }) => ({ id, release: tagOf(tags, tagKeys.release) }));
@@ -92,7 +92,7 @@ function buildCluster(
   facts: Pick<ProvisionedCluster, 'last' | 'situation' | 'stack'>,
   options: ProvisionedOptions,
 ): ProvisionedCluster {
-  const { release, config, typed } = session;
+  const { release, config, hints } = session;
   const { last, situation, stack } = facts;
   const { bucket, key } = stateLocation(session);
   const previousImage = stack === null ? undefined : rollbackImage(last, release.name, stack);
@@ -110,7 +110,7 @@ function buildCluster(
       hasRollbackImage: previousImage !== undefined,
       environment: clusterLabel(config),
       state: `s3://${bucket}/${key}`,
-      typed,
+      hints,
     },
     forCommand: (command) => {
       const assigned = assignRollout(session, command, options.request);
@@ -174,16 +174,16 @@ async function describeCluster(
 
 /** The input of the account checks. */
 export function accountCheckOf(
-  session: Pick<ClusterSession, 'clients' | 'cloud' | 'config' | 'release' | 'typed'>,
+  session: Pick<ClusterSession, 'clients' | 'cloud' | 'config' | 'release' | 'hints'>,
 ): AccountCheck {
-  const { clients, cloud, config, release, typed } = session;
+  const { clients, cloud, config, release, hints } = session;
   return {
     id: clusterId(session),
     clients,
     cloud: cloud.kind,
     config,
     image: release.image,
-    hints: typed,
+    hints,
     tags: release.stack?.tags,
   };
 }
@@ -208,7 +208,7 @@ async function check(
 ): Promise<Target | null> {
   await checkAccount(accountCheckOf(session), before, session.say);
   await restoreSecrets(session, before);
-  await refuseWeakerAccess(secretsOf(session), session.release, session.typed);
+  await refuseWeakerAccess(secretsOf(session), session.release, session.hints);
   const { spec, image, strategy, isSshBlocked } = await chooseSpec(session, before, request);
   // The remaining checks run after Terraform has opened SSH.
   if (isSshBlocked) return null;
@@ -222,11 +222,11 @@ async function check(
 }
 
 async function resume(
-  typed: ClusterSession,
+  commandSession: ClusterSession,
   { record, known }: { readonly record: RunRecord; readonly known: KnownStack },
   { onCreated, request }: ProvisionedOptions,
 ): Promise<Deployment> {
-  const session = sessionOfRun(typed, record);
+  const session = sessionOfRun(commandSession, record);
   const stack = required(known.stack);
   // If the operator's address has changed, Terraform is applied with the resumed run's release to allow SSH from the new address.
   const applied = (await isLockedOut(session, stack))

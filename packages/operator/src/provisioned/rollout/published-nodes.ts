@@ -1,8 +1,8 @@
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { hasLeader, hasPassed } from '@moult/rolling-upgrade/internal';
 import type { ServiceDefinition } from '@moult/service';
-import { currentRun, type RunSeen } from '../../operations/current-run.js';
-import { noMembersSeen } from '../../rollout/members.js';
+import { observeCurrentRun, type ObservedRun } from '../../operations/current-run.js';
+import { emptyObservation } from '../../rollout/members.js';
 import { type ClusterSession, recordsOf } from '../session/cluster-session.js';
 
 /** Reads the stack with the nodes that clients should use now. */
@@ -11,7 +11,7 @@ export async function readPublishedStack(
   stack: ClusterDescription,
 ): Promise<ClusterDescription> {
   if (stack.resize === undefined) return stack;
-  const last = await currentRun(recordsOf(session));
+  const last = await observeCurrentRun(recordsOf(session));
   const count = countPublishedNodes(stack.resize, last, isLeaderOnly(session.release.service));
   return { ...stack, nodes: stack.nodes.slice(0, count) };
 }
@@ -32,7 +32,7 @@ export function countDnsNodes(
 function isLeaderOnly(service: ServiceDefinition): boolean {
   return (
     service.client?.served?.buildConnectionString !== undefined &&
-    hasLeader(service.rules(noMembersSeen, '').traits)
+    hasLeader(service.rules(emptyObservation, '').traits)
   );
 }
 
@@ -42,7 +42,7 @@ function isLeaderOnly(service: ServiceDefinition): boolean {
  */
 function countPublishedNodes(
   { from, to, after }: NonNullable<ClusterDescription['resize']>,
-  { pointer, progress }: Pick<RunSeen, 'pointer' | 'progress'>,
+  { pointer, progress }: Pick<ObservedRun, 'pointer' | 'progress'>,
   needsLeader: boolean,
 ): number {
   const { plan, subjects } = progress;

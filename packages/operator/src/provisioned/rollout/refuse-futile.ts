@@ -22,7 +22,7 @@ export async function refuseFutileReplacement(
   if (intent === 'rollback' || only !== undefined || !hasProblems) return;
   const stack = await addInitialSize(session, description);
   const advice = repairAdvice(session, stack, seen);
-  const growth = adviseGrowth(session.typed, seen);
+  const growth = adviseGrowth(session.hints, seen);
   // A larger volume is no reason to refuse, because the rollout itself applies it.
   const needsCommand = advice.cure === 'in-place' && (growth === null || advice.next !== growth.next);
   if (needsCommand || needsOtherData(diagnoseStack(session.release.service, stack, seen)))

@@ -68,7 +68,7 @@ test('every image is refused while it is unknown whether members require a token
     readonly input: { readonly Path: keyof typeof folders };
   }) => Promise.resolve({ Parameters: folders[Path].map((name) => ({ Name: `${Path}/${name}` })) });
   for (const one of [session, { ...session, release }])
-    await expect(refuseWeakerAccess(secretsOf(one), one.release, one.typed)).rejects.toThrow(
+    await expect(refuseWeakerAccess(secretsOf(one), one.release, one.hints)).rejects.toThrow(
       'acl-mode, rpc-tls are missing',
     );
 });

@@ -1,6 +1,6 @@
 import { CommandFailed, type Reason, type SecurityFeature } from '@moult/service';
 import { requireProvisioning, type DesiredDeployment } from '../release/desired-deployment.js';
-import { allowedOperatorSecrets } from '../session/cluster-secrets.js';
+import { openAllowedOperatorSecrets } from '../session/cluster-secrets.js';
 import type { SecretStores } from '../session/cluster-stores.js';
 import type { CommandHints } from '../../render/command-hints.js';
 
@@ -29,7 +29,7 @@ export async function refuseWeakerAccess(
   const [feature] =
     (await requireProvisioning(release).missingFeatures?.(
       secrets.nodes,
-      await allowedOperatorSecrets(secrets),
+      await openAllowedOperatorSecrets(secrets),
     )) ?? [];
   if (feature === undefined) return;
   const { reason, uses, otherwise } = refusals[feature];

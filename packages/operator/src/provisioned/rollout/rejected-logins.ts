@@ -1,7 +1,7 @@
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { Plan } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type LoginUse } from '@moult/service';
-import { currentRun } from '../../operations/current-run.js';
+import { observeCurrentRun } from '../../operations/current-run.js';
 import type { Described, RepairAdvice } from '../../rollout/managed-cluster.js';
 import type { ClusterSummary } from './summary.js';
 import { type ClusterSession, recordsOf } from '../session/cluster-session.js';
@@ -35,7 +35,7 @@ export async function requireRunLogins(
   try {
     await requireLogins(session, stack, uses);
   } catch (refusal) {
-    if ((await currentRun(recordsOf(session))).progress.phase.kind !== 'aborting') throw refusal;
+    if ((await observeCurrentRun(recordsOf(session))).progress.phase.kind !== 'aborting') throw refusal;
   }
 }
 
@@ -91,7 +91,7 @@ export async function adviseHaltedLogins(
   stack: ClusterDescription,
   repair: RepairAdvice,
 ): Promise<RepairAdvice> {
-  const { plan } = (await currentRun(recordsOf(session))).progress;
+  const { plan } = (await observeCurrentRun(recordsOf(session))).progress;
   const uses = [...restartUses, ...(plan === null ? [] : listRunUses(plan))];
   const rejected = await findRejectedLogins(session, stack, (login) => isNeeded(login, uses));
   return rejected.length === 0 ? repair : adviseReset(rejected, formatReset(session), repair);
@@ -117,6 +117,6 @@ function describeLogin({ user, parameter, neededFor }: TestedLogin): string {
   return `The members reject the login of ${user}, which is stored in the SSM parameter ${parameter}.${consequence}`;
 }
 
-function formatReset({ typed }: ClusterSession): string {
-  return typed.other('renew-certificates', '--reset-logins');
+function formatReset({ hints }: ClusterSession): string {
+  return hints.other('renew-certificates', '--reset-logins');
 }

@@ -18,7 +18,7 @@ import { classifyLoss, isPartitioned } from './lost-replicas.js';
 /** The release that the advice is for, and its commands. */
 interface Advised {
   readonly release: Pick<DesiredDeployment, 'service'>;
-  readonly typed: CommandHints;
+  readonly hints: CommandHints;
 }
 
 type Stack = Pick<ClusterDescription, 'nodes' | 'region'>;
@@ -29,7 +29,7 @@ const copyFirst = 'Copy the remaining data if it is newer than your last backup.
 export function repairAdvice(advised: Advised, stack: Stack, seen: Observation): RepairAdvice {
   const { unreachable, ...diagnosis } = diagnoseStack(advised.release.service, stack, seen);
   const repair = { ...chooseRepair(advised, stack, seen, diagnosis), ...(unreachable && { unreachable }) };
-  const growth = adviseGrowth(advised.typed, seen);
+  const growth = adviseGrowth(advised.hints, seen);
   const remedies = listRemedies(advised, seen, diagnosis);
   const problems = [...[growth ?? [], remedies].flat().map(({ sentence }) => sentence), ...repair.problems];
   const mayBeServing = unreachable !== undefined && countFailed(seen) < stack.nodes.length / 2;
@@ -70,7 +70,7 @@ function mayGrowFirst({ next, lost }: Diagnosis, { cloud }: Observation): boolea
 
 /** The advice for the members that a new instance would not cure. Without a quorum, the symptoms of running members need none. */
 function listRemedies(
-  { release, typed: hints }: Advised,
+  { release, hints }: Advised,
   { service }: Observation,
   { out, troubled = [] }: Diagnosis,
 ): readonly Advice[] {
@@ -98,7 +98,7 @@ function describeImageDoubt(hints: CommandHints, node: string): string {
 
 function chooseRepair(advised: Advised, stack: Stack, seen: Observation, diagnosis: Diagnosis): RepairAdvice {
   const { out, lost, problems, next } = diagnosis;
-  const recovery = canRecover(advised.release.service) ? advised.typed : null;
+  const recovery = canRecover(advised.release.service) ? advised.hints : null;
   if (next === null)
     return adviseWithoutRepair(
       { out, lost, problems },
@@ -132,22 +132,22 @@ function chooseRepair(advised: Advised, stack: Stack, seen: Observation, diagnos
 }
 
 /** Only a member can report damage, so without any instance the operator may know more than Moult. */
-function offerRestore({ release, typed }: Advised, { cloud }: Observation): readonly string[] {
+function offerRestore({ release, hints }: Advised, { cloud }: Observation): readonly string[] {
   if (release.service.backup === undefined || cloud.instances.some(({ state }) => state !== 'terminated'))
     return [];
   return [
-    `New instances start from the data on the volumes. Only if you know that it is damaged, replace it instead: ${typed.other('restore')}`,
+    `New instances start from the data on the volumes. Only if you know that it is damaged, replace it instead: ${hints.other('restore')}`,
   ];
 }
 
 /** A recovery may need fewer of a member's files than its start does, so a damaged one can be a better source than a backup. Pure. */
 export function adviseDamagedSource(
-  { release: { service }, typed }: Advised,
+  { release: { service }, hints }: Advised,
   { damaged = [] }: Diagnosis,
 ): readonly string[] {
   if (damaged.length === 0 || !canRecover(service) || isPartitioned(service)) return [];
   return [
-    `The damage may spare the files that a recovery needs. To try one of ${damaged.join(', ')}: ${typed.other('restore', '--from-survivor NODE')}`,
+    `The damage may spare the files that a recovery needs. To try one of ${damaged.join(', ')}: ${hints.other('restore', '--from-survivor NODE')}`,
   ];
 }
 
@@ -156,24 +156,24 @@ function adviseReplacement(
   diagnosis: Diagnosis,
   nodes: readonly string[],
 ): Pick<RepairAdvice, 'cure' | 'next' | 'problems'> {
-  const { release, typed } = advised;
+  const { release, hints } = advised;
   const { problems, lost, damaged = [] } = diagnosis;
   const cure = nodes.some((node) => lost.includes(node)) ? 'new-data' : 'new-instance';
   if (cure === 'new-data' && release.service.rebuild === undefined)
     return adviseWithoutRebuild(advised, diagnosis, nodes);
   if (!nodes.every((node) => damaged.includes(node)))
-    return { problems, cure, next: typed.other('replace', nodes.join(' ')) };
+    return { problems, cure, next: hints.other('replace', nodes.join(' ')) };
   const effect = `${nodes.join(', ')} cannot return with its own data. A rebuild copies the data from the healthy members, and keeps a snapshot of the volume.`;
   return {
     problems: [...problems, effect],
     cure,
-    next: typed.other('replace', `${nodes.join(' ')} --rebuild`),
+    next: hints.other('replace', `${nodes.join(' ')} --rebuild`),
   };
 }
 
 /** A service that cannot rebuild a member still gets new instances for the nodes that have their data. */
 function adviseWithoutRebuild(
-  { release: { service }, typed }: Advised,
+  { release: { service }, hints }: Advised,
   { problems, lost }: Diagnosis,
   nodes: readonly string[],
 ): Pick<RepairAdvice, 'cure' | 'next' | 'problems'> {
@@ -184,7 +184,7 @@ function adviseWithoutRebuild(
     problems: [...problems, obstacle],
     ...(intact.length === 0
       ? { cure: 'inspect' }
-      : { cure: 'new-instance', next: typed.other('replace', intact.join(' ')) }),
+      : { cure: 'new-instance', next: hints.other('replace', intact.join(' ')) }),
   };
 }
 
@@ -225,7 +225,7 @@ export function canRecover(service: Pick<ServiceDefinition, 'backup'>): boolean 
  * the remaining data and there may be no backup.
  */
 function adviseRestore(
-  { release, typed }: Advised,
+  { release, hints }: Advised,
   survivors: readonly string[],
 ): Pick<RepairAdvice, 'next' | 'problems'> {
   const { backup } = release.service;
@@ -240,13 +240,13 @@ function adviseRestore(
       problems: [
         `The data of ${survivors.join(', ')} may be intact. A recovery from it usually loses fewer writes than a backup.`,
       ],
-      next: typed.other('restore', '--from-survivor'),
+      next: hints.other('restore', '--from-survivor'),
     };
   return {
     problems: [
       'Only if a backup is listed, replace all data with it. The remaining data is kept in snapshots:',
-      `  ${typed.other('restore')}`,
+      `  ${hints.other('restore')}`,
     ],
-    next: typed.other('backup', 'list'),
+    next: hints.other('backup', 'list'),
   };
 }

@@ -1,9 +1,9 @@
-import { clusterInstances, tagKeys, tagOf, volumeUses } from '@moult/aws/internal';
+import { listClusterInstances, tagKeys, tagOf, readVolumeUses } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { diagnose } from '@moult/rolling-upgrade';
 import { defaultSettings, type Observation, type Selection } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
-import type { RunSeen } from '../../operations/current-run.js';
+import type { ObservedRun } from '../../operations/current-run.js';
 import type { Target } from '../../rollout/managed-cluster.js';
 import { nodesOf } from '../engine/release-of.js';
 import { chooseImage, type ChosenImage } from '../session/choose-image.js';
@@ -16,7 +16,7 @@ import { stackTarget } from './stack-target.js';
 /** The nodes to repair, and what is known about the cluster. */
 interface Repair {
   readonly only: Selection;
-  readonly last: RunSeen;
+  readonly last: ObservedRun;
   readonly observed: Observation;
 }
 
@@ -25,13 +25,13 @@ interface Repair {
  * launch template.
  */
 export async function repairTarget(
-  typed: ClusterSession,
+  commandSession: ClusterSession,
   stack: ClusterDescription,
   { only, last, observed }: Repair,
 ): Promise<Target> {
   const { lost } = diagnose({ nodes: nodesOf(stack), settings: defaultSettings }, observed);
   const keeping = only.rebuild ? [] : only.nodes.filter((node) => !lost.includes(node));
-  const { session, description, image } = await chooseRepairDeployment(typed, stack, only, keeping);
+  const { session, description, image } = await chooseRepairDeployment(commandSession, stack, only, keeping);
   const from = last.pointer.record?.from;
   const origin = { ...(from === undefined ? {} : { from }), keepsImage: true } as const;
   const strategy = session.config.strategy ?? stack.choices?.strategy ?? 'swap';
@@ -51,19 +51,21 @@ interface RepairDeployment {
 
 /** Chooses the deployment that can read the data of the nodes in `keeping`. */
 export async function chooseRepairDeployment(
-  typed: ClusterSession,
+  commandSession: ClusterSession,
   stack: ClusterDescription,
   only: Selection,
   keeping: readonly string[],
 ): Promise<RepairDeployment> {
   const volumes = stack.nodes.flatMap(({ name, volumeId }) => (keeping.includes(name) ? [volumeId] : []));
-  const running = await runningImages(typed, stack);
+  const running = await listRunningImages(commandSession, stack);
   const recorded =
-    volumes.length === 0 ? [] : [...(await volumeUses(typed.clients.ec2Reads, volumes)).values()];
+    volumes.length === 0
+      ? []
+      : [...(await readVolumeUses(commandSession.clients.ec2Reads, volumes)).values()];
   const uses = recorded.filter((use) => use !== null);
   const { release, imageId } = repairImage({ uses, keeping, running, applied: stack });
-  const session = sessionOf(typed, release, only);
-  const image = await usableImage(session, imageId);
+  const session = sessionOf(commandSession, release, only);
+  const image = await findUsableImage(session, imageId);
   // Uses a running peer's launch template version if Terraform has already applied a newer release than the nodes run.
   const isApplied = stack.release === release && stack.imageId === imageId;
   const peer = running.find(
@@ -81,12 +83,12 @@ export async function chooseRepairDeployment(
 
 /** Applies Terraform again without changing the release or the image, to allow SSH from this machine or to replace a missing volume. */
 export async function reapplyStack(
-  typed: ClusterSession,
+  commandSession: ClusterSession,
   stack: ClusterDescription,
   only: Selection,
 ): Promise<ClusterDescription> {
-  const session = sessionOf(typed, stack.release, only);
-  return (await applyStack({ ...session, image: await usableImage(session, stack.imageId) })).description;
+  const session = sessionOf(commandSession, stack.release, only);
+  return (await applyStack({ ...session, image: await findUsableImage(session, stack.imageId) })).description;
 }
 
 /** Lets Terraform create blank volumes in place of those that these nodes have lost. */
@@ -98,11 +100,11 @@ export async function recreateVolumes(
   if (nodes.length > 0) await reapplyStack(session, stack, { nodes, rebuild: false });
 }
 
-async function runningImages(
+async function listRunningImages(
   session: ClusterSession,
   stack: ClusterDescription,
 ): Promise<readonly RunningImage[]> {
-  const instances = await clusterInstances(session.clients.ec2Reads, clusterId(session));
+  const instances = await listClusterInstances(session.clients.ec2Reads, clusterId(session));
   return instances.map(({ node, image: imageId, tags, templateVersion }) => {
     const release = tagOf(tags, tagKeys.release) ?? stack.release;
     return { node, release, imageId, templateVersion };
@@ -114,7 +116,7 @@ function sessionOf(session: ClusterSession, release: string, { nodes, rebuild }:
   const { name, previous } = session.release;
   if (name === release) return session;
   if (previous?.name === release) return sessionOfPrevious(session, previous);
-  const next = session.typed.by(release, 'replace', [...nodes, ...(rebuild ? ['--rebuild'] : [])].join(' '));
+  const next = session.hints.by(release, 'replace', [...nodes, ...(rebuild ? ['--rebuild'] : [])].join(' '));
   throw CommandFailed.of('other-release', 4, `This repair needs ${release}.`, next);
 }
 
@@ -122,13 +124,13 @@ function sessionOf(session: ClusterSession, release: string, { nodes, rebuild }:
  * Returns the image with this id or, if it was removed or revoked, the release's newest one. The planner refuses an image that is older
  * than the data.
  */
-async function usableImage(
-  { clients, release, typed, say }: ClusterSession,
+async function findUsableImage(
+  { clients, release, hints, say }: ClusterSession,
   id: string,
 ): Promise<ChosenImage> {
-  return chooseImage(clients.ec2Reads, release, id, typed).catch(async (error: unknown) => {
+  return chooseImage(clients.ec2Reads, release, id, hints).catch(async (error: unknown) => {
     if (!(error instanceof CommandFailed) || !error.reasons.includes('image-not-found')) throw error;
-    const newest = await chooseImage(clients.ec2Reads, release, null, typed);
+    const newest = await chooseImage(clients.ec2Reads, release, null, hints);
     say(`the image ${id} is no longer usable, so ${newest.image.id} takes its place`);
     return newest;
   });

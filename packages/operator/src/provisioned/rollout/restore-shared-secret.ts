@@ -1,4 +1,4 @@
-import { clusterInstances } from '@moult/aws/internal';
+import { listClusterInstances } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { CommandFailed, type SharedSecret } from '@moult/service';
 import { openObservedCluster } from './open-run.js';
@@ -19,7 +19,7 @@ export async function restoreSharedSecret(
 ): Promise<void> {
   const { sharedSecret } = requireProvisioning(from.release);
   if (sharedSecret === undefined) return;
-  if ((await clusterInstances(from.clients.ec2Reads, clusterId(from))).length === 0) return;
+  if ((await listClusterInstances(from.clients.ec2Reads, clusterId(from))).length === 0) return;
   if ((await findSecretMismatch(from, description, sharedSecret)) === null) return;
   await withClusterLease(from, async ({ session }) => {
     // Compares the secret again under the lease, because a rotation may have started or finished meanwhile.

@@ -22,7 +22,7 @@ export async function chooseRollbackSession(
       'image-not-found',
       4,
       `Cannot roll back: the previous image ${image.imageId} was removed or revoked. Build a working image, abort any stopped run, and upgrade.`,
-      session.typed.build?.(session.release.image),
+      session.hints.build?.(session.release.image),
     );
   }
   if (previous === undefined) {
@@ -41,12 +41,12 @@ async function pinSessionToImage(
   current: ClusterDescription,
   { imageId }: ReleaseImage,
 ): Promise<ClusterSession | null> {
-  const { clients, release, config, typed } = session;
+  const { clients, release, config, hints } = session;
   const newest = await findImage(clients.ec2Reads, release.image);
   if (newest.kind === 'found' && newest.image.id === imageId)
     return current.imageId === imageId ? session : { ...session, config: { ...config, imageId: 'by-name' } };
   if ((await findImage(clients.ec2Reads, release.image, imageId)).kind === 'none') return null;
-  const unpin = typed.by(release.name, 'upgrade', '--image-id by-name');
+  const unpin = hints.by(release.name, 'upgrade', '--image-id by-name');
   session.say(`a rollback pins the cluster to ${imageId}; to return to the newest image later: ${unpin}`);
   return { ...session, config: { ...config, imageId } };
 }

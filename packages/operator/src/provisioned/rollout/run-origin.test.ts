@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { RunSeen } from '../../operations/current-run.js';
+import type { ObservedRun } from '../../operations/current-run.js';
 import { rollbackImage, runOrigin } from './run-origin.js';
 
 const on = (imageId: string, release = 'infra-v2') => ({ release, imageId });
@@ -7,12 +7,12 @@ const planTo = (id: string, more: object = {}) =>
   ({ release: 'infra-v2', image: { id }, ...more }) as Parameters<typeof runOrigin>[0];
 
 /** A run of infra-v2 to `ami-b` that has ended or stopped. */
-function last(end: 'done' | 'aborted' | 'halted', record: object): RunSeen {
+function last(end: 'done' | 'aborted' | 'halted', record: object): ObservedRun {
   const phase = end === 'halted' ? { kind: end } : { kind: 'finished', outcome: end };
   return {
     pointer: { record: { intent: 'upgrade', release: 'infra-v2', ...record } },
     progress: { plan: planTo('ami-b'), phase },
-  } as unknown as RunSeen;
+  } as unknown as ObservedRun;
 }
 
 const from = on('ami-a');

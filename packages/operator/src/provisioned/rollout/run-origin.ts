@@ -1,7 +1,7 @@
 import type { RunRecord } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { Plan } from '@moult/rolling-upgrade/internal';
-import type { RunSeen } from '../../operations/current-run.js';
+import type { ObservedRun } from '../../operations/current-run.js';
 
 /** An image, and the release that launched it. */
 export type ReleaseImage = NonNullable<RunRecord['from']>;
@@ -9,7 +9,7 @@ export type ReleaseImage = NonNullable<RunRecord['from']>;
 /** The fields of a run's record that tell a later rollback where to go. */
 export type RunOrigin = Pick<RunRecord, 'from' | 'keepsImage'>;
 
-type LastRun = Pick<RunSeen, 'pointer' | 'progress'>;
+type LastRun = Pick<ObservedRun, 'pointer' | 'progress'>;
 
 /**
  * Determines the image that a new run starts from. It uses the instances in `running`, because Terraform's state already names the new

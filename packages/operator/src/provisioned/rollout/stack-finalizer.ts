@@ -19,10 +19,10 @@ export function stackFinalizer(session: ClusterSession, description: ClusterDesc
       // `return await` is required, because the SSH connections close when this function returns.
       return await work({
         connection: opened.reach,
-        clock: opened.eyes.clock,
+        clock: opened.observationPorts.clock,
         observe: async (maxObservations) =>
-          (await observeUntilHealthy(opened.eyes, cluster, maxObservations)).service,
-        deployedVersion: () => deployedVersion(session, description),
+          (await observeUntilHealthy(opened.observationPorts, cluster, maxObservations)).service,
+        deployedVersion: () => readDeployedVersion(session, description),
       });
     },
   };
@@ -32,12 +32,12 @@ export function stackFinalizer(session: ClusterSession, description: ClusterDesc
  * Returns the service version in the stack's image. It reads Terraform's state again, because a rollback applies Terraform before its run
  * begins.
  */
-async function deployedVersion(session: ClusterSession, known: ClusterDescription): Promise<string> {
-  const { clients, release, typed } = session;
+async function readDeployedVersion(session: ClusterSession, known: ClusterDescription): Promise<string> {
+  const { clients, release, hints } = session;
   const stack = (await readCurrentStackState(session))?.description ?? known;
   if (stack.release !== release.name) {
     const because = `Terraform was applied for ${stack.release}, and not every node runs it. Finish the upgrade or the rollback first.`;
-    throw CommandFailed.of('other-release', 4, because, typed.other('status'));
+    throw CommandFailed.of('other-release', 4, because, hints.other('status'));
   }
-  return (await chooseImage(clients.ec2Reads, release, stack.imageId, typed)).serviceVersion;
+  return (await chooseImage(clients.ec2Reads, release, stack.imageId, hints)).serviceVersion;
 }

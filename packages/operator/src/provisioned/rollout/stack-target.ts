@@ -1,4 +1,4 @@
-import { clusterInstances, tagKeys, tagOf, templateVersions } from '@moult/aws/internal';
+import { listClusterInstances, tagKeys, tagOf, templateVersions } from '@moult/aws/internal';
 import { type ClusterDescription, type ClusterSpec, planAddresses } from '@moult/cluster-stack/internal';
 import type { Observation, Plan, StrategyName } from '@moult/rolling-upgrade/internal';
 import { requireConnectionsForPlan } from '../../account/connection-limit.js';
@@ -15,7 +15,7 @@ import { nodesOf, releaseOf } from '../engine/release-of.js';
 import type { ChosenImage } from '../session/choose-image.js';
 import { clusterId, type ClusterSession, isProductionSession } from '../session/cluster-session.js';
 import type { PlannedChange } from '../terraform/messages.js';
-import { toolVersions } from '../terraform/tool-versions.js';
+import { readToolVersions } from '../terraform/tool-versions.js';
 import { adviseRefusal } from './advise-refusal.js';
 import { checkDataLimits } from './data-limits.js';
 import { endResize } from './end-resize.js';
@@ -66,10 +66,10 @@ interface TargetStack extends RunStack {
 
 /** The rollout target of a provisioned cluster. */
 export function stackTarget(session: ClusterSession, stack: TargetStack): Target {
-  const { clients, config, release, typed } = session;
+  const { clients, config, release, hints } = session;
   const { description, image, strategy, request: { resize } = {} } = stack;
-  const instances = (): ReturnType<typeof clusterInstances> =>
-    clusterInstances(clients.ec2Reads, clusterId(session));
+  const instances = (): ReturnType<typeof listClusterInstances> =>
+    listClusterInstances(clients.ec2Reads, clusterId(session));
   return {
     observe: async (request) => {
       const { intent, maxObservations } = request;
@@ -90,7 +90,7 @@ export function stackTarget(session: ClusterSession, stack: TargetStack): Target
         stack.observed ?? (await observeStack(session, omitNewNodes(description), maxObservations));
       await refuseFutileReplacement(session, omitNewNodes(description), request, seen);
       const observation = { ...seen, service: addCautions(seen.service, release.service, stack) };
-      session.onSeen?.({ kind: 'nodes', seen: observation });
+      session.onObservation?.({ kind: 'nodes', seen: observation });
       return {
         release: wanted,
         ...(resize && { resize: { from: resize.from, to: resize.to } }),
@@ -105,7 +105,7 @@ export function stackTarget(session: ClusterSession, stack: TargetStack): Target
         refuseHiddenRoll(
           planned.refusals,
           (await planStack(session, 'ignored', stack.request)).changes,
-          typed.other('status'),
+          hints.other('status'),
         );
     },
     advise: async (request, refusals, seen) => {
@@ -114,7 +114,7 @@ export function stackTarget(session: ClusterSession, stack: TargetStack): Target
       await requireLogins(session, description, restartUses);
       const current = stack.before?.release ?? release.name;
       const repair = await adviseStackRepair(session, description, seen);
-      return adviseRefusal({ release, typed, current }, request, { refusals, seen, repair });
+      return adviseRefusal({ release, hints, current }, request, { refusals, seen, repair });
     },
     origin: async (plan, last) => {
       if (stack.origin !== undefined || plan.intent === 'create') return stack.origin ?? {};
@@ -156,7 +156,7 @@ function listPlannedNodes({ description: { nodes }, spec }: TargetStack): Cluste
 
 /** Executes, verifies and reports runs on the nodes of a provisioned cluster. */
 export function createStackDeployment(session: ClusterSession, stack: RunStack): Deployment {
-  const { clients, cloud, config, folder, release, typed } = session;
+  const { clients, cloud, config, folder, release, hints } = session;
   const { before, changes = [], request } = stack;
   let { description } = stack;
   return {
@@ -206,8 +206,8 @@ export function createStackDeployment(session: ClusterSession, stack: RunStack):
           name: config.environment,
           cloud: cloud.kind,
           region: config.region,
-          command: typed.again,
-          tools: [...(await toolVersions({ folder, cloud })), release.package],
+          command: hints.again,
+          tools: [...(await readToolVersions({ folder, cloud })), release.package],
         }),
       observe: () => observeStack(session, description),
     },
@@ -239,5 +239,5 @@ export async function observeStack(
     ...(network === undefined ? {} : { network }),
   };
   // `return await` is required, because the SSH connections close when this function returns.
-  return await observeCluster(session.clients, opened.eyes, release, maxObservations);
+  return await observeCluster(session.clients, opened.observationPorts, release, maxObservations);
 }

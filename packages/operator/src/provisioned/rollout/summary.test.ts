@@ -1,4 +1,4 @@
-import type { LookPorts } from '@moult/rolling-upgrade/internal';
+import type { ObservationPorts } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
 import type { ObservedCluster } from '../engine/open-cluster.js';
 import { account, testSession, description, instances } from '../../testing/test-session.js';
@@ -10,7 +10,7 @@ const now = Date.now();
 
 /** A fake observed cluster that needs no SSH sessions. */
 function opened(): ObservedCluster {
-  const observer: LookPorts = {
+  const observer: ObservationPorts = {
     clock: { now: () => now, sleep: () => Promise.resolve() },
     eyes: {
       cloud: () =>
@@ -33,7 +33,7 @@ function opened(): ObservedCluster {
     driver: { look: () => Promise.resolve({ members: [], guard: { kind: 'not-needed' }, unsafe: [] }) },
   };
   return {
-    eyes: observer,
+    observationPorts: observer,
     reach: {} as ObservedCluster['reach'],
     [Symbol.asyncDispose]: () => Promise.resolve(),
   };

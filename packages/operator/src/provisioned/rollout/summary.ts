@@ -4,7 +4,7 @@ import {
   describeProblems,
   listProblems,
   type MemberProblem,
-  type MemberSeen,
+  type ObservedMember,
   type Observation,
   warningsOf,
 } from '@moult/rolling-upgrade/internal';
@@ -156,7 +156,7 @@ function nodeLine(
 
 /** Explains why a member does not respond. An SSH failure takes precedence, because it also makes the member unreachable. */
 function unreachableReason(
-  answer: MemberSeen['answer'] | undefined,
+  answer: ObservedMember['answer'] | undefined,
   guests: Observation['guests'],
   instance: string | undefined,
 ): Pick<NodeLine, 'because'> {
@@ -168,7 +168,7 @@ function unreachableReason(
 
 function roleOf(
   node: string,
-  answer: MemberSeen['answer'] | undefined,
+  answer: ObservedMember['answer'] | undefined,
   leader: string | null,
 ): NodeLine['role'] {
   if (answer === undefined) return 'silent';

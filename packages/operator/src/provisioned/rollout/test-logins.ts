@@ -67,7 +67,7 @@ async function isSettingLogins(session: ClusterSession, stack: ClusterDescriptio
   if (unfinished.length > 0) return true;
   await using opened = await openObservedCluster(session, stack);
   const { cloud } = await observeUntilHealthy(
-    opened.eyes,
+    opened.observationPorts,
     { cluster: stack.cluster, nodes: nodesOf(stack) },
     1,
   );

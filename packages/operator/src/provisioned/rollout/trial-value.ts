@@ -1,6 +1,6 @@
 import type { PollOptions } from '@moult/aws/internal';
 import type { Clock } from '@moult/rolling-upgrade/internal';
-import { lastAnswer } from '../../program/last-answer.js';
+import { pollForLastAnswer } from '../../program/last-answer.js';
 import type { ClusterValues } from '../../rollout/members.js';
 
 /** How long (ms) a test write or read is retried. On a busy host an SSH login takes seconds, and an election delays a write until it ends. */
@@ -10,7 +10,7 @@ const limitMs = 45_000;
 const againMs = 500;
 
 /** The clock for retrying test writes and reads, and a signal that stops the retries, which is safe at any time. */
-export interface Patience {
+export interface RetryControl {
   readonly clock: Clock;
   readonly stop: AbortSignal;
 }
@@ -19,12 +19,12 @@ export interface Patience {
 export async function writeWithRetry(
   members: Pick<ClusterValues, 'write'>,
   values: ReadonlyMap<string, string>,
-  patience: Patience,
+  polling: RetryControl,
 ): Promise<void> {
-  await lastAnswer(
+  await pollForLastAnswer(
     () => members.write(values),
     () => true,
-    retryOptions(patience),
+    retryOptions(polling),
   );
 }
 
@@ -32,17 +32,17 @@ export async function writeWithRetry(
 export async function readWithRetry(
   members: Pick<ClusterValues, 'missing'>,
   values: ReadonlyMap<string, string>,
-  patience: Patience,
+  polling: RetryControl,
 ): Promise<readonly string[]> {
-  return await lastAnswer(
+  return await pollForLastAnswer(
     () => members.missing(values),
     (missing) => missing.length === 0,
-    retryOptions(patience),
+    retryOptions(polling),
   );
 }
 
 /** Retries a member that is unreachable or rejects a write during an election. */
-function retryOptions({ clock, stop }: Patience): PollOptions {
+function retryOptions({ clock, stop }: RetryControl): PollOptions {
   return {
     what: 'a test value to be readable on every member',
     everyMs: againMs,

@@ -1,4 +1,4 @@
-import { clusterInstances } from '@moult/aws/internal';
+import { listClusterInstances } from '@moult/aws/internal';
 import { describeOperation } from '../../operations/describe-operation.js';
 import type {
   Operation,
@@ -40,12 +40,12 @@ export async function admitSession(
 
 /** Tells a command that it works on a cluster which a restore has yet to load. One that another command has called says nothing. */
 export function sayEmptyCluster(
-  { operations, say, typed }: ClusterSession,
+  { operations, say, hints }: ClusterSession,
   unfinished: readonly Operation[],
 ): void {
   const restore = unfinished.find((one) => one.kind === 'restore' && one.entry.stage === 'create');
   if (restore !== undefined && operations === undefined)
-    say(`${describeOperation(restore)} To resume: ${typed.other('restore')}`);
+    say(`${describeOperation(restore)} To resume: ${hints.other('restore')}`);
 }
 
 /** Returns the session of a command, without reading anything. The command is checked when it takes the lease. */
@@ -64,7 +64,7 @@ export function assignCommand(
       : null;
   const operations: OperationScope = {
     records: recordsOf(session),
-    hints: session.typed,
+    hints: session.hints,
     request: { command, release: name, previous: previous?.name, hasOwnPasswordRecord, ...facts },
     provisioned: { service, readPasswords, readResize: () => readResize(session) },
   };
@@ -79,7 +79,7 @@ async function readResize(session: ClusterSession): Promise<Pick<OperationOf<'re
 async function hasLostInstance(session: ClusterSession): Promise<boolean> {
   const [state, instances] = await Promise.all([
     readCurrentStackState(session),
-    clusterInstances(session.clients.ec2Reads, clusterId(session)),
+    listClusterInstances(session.clients.ec2Reads, clusterId(session)),
   ]);
   const isRunning = (name: string): boolean =>
     instances.some((one) => one.node === name && one.state === 'running');

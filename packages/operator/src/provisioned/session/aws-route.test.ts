@@ -15,7 +15,7 @@ const byInternet = { DestinationCidrBlock: '0.0.0.0/0', GatewayId: 'igw-1' };
 const byTransit = { DestinationCidrBlock: '10.0.0.0/8', TransitGatewayId: 'tgw-1' };
 
 /** Checks the route to AWS with these routes in all subnets. By default, the VPC belongs to this account. */
-function look(
+function observe(
   Routes: readonly object[],
   {
     current = null,
@@ -34,25 +34,25 @@ function look(
 
 // Safety rule: without a route to AWS, a new cluster halts at its first instance, which cannot read its secrets.
 test('subnets that reach AWS only with a public address are refused without one', async () => {
-  const refused = look([byInternet]);
+  const refused = observe([byInternet]);
   await expect(refused).rejects.toMatchObject({ exitCode: 4 });
   await expect(refused).rejects.toThrow(
     /^Machines in subnet-0a, subnet-0b, subnet-0c could not reach AWS \(ec2 and ssm\)[^\n]*$/,
   );
-  expect(await look([byInternet], { publicAddresses: 'yes' })).toEqual([]);
+  expect(await observe([byInternet], { publicAddresses: 'yes' })).toEqual([]);
 });
 
 test('an existing cluster gets a warning instead of a refusal', async () => {
-  expect(await look([byInternet], { current: description })).toEqual([
+  expect(await observe([byInternet], { current: description })).toEqual([
     'New machines in subnet-0a, subnet-0b, subnet-0c must reach AWS (ec2 and ssm), but no route was found: neither a default route nor interface endpoints with private DNS in vpc-1.',
   ]);
 });
 
 test('a route through another network, or a shared VPC, causes only a warning', async () => {
-  expect(await look([byInternet, byTransit])).toEqual([
+  expect(await observe([byInternet, byTransit])).toEqual([
     expect.stringMatching(/no route was found: .* A route may exist through tgw-1\.$/),
   ]);
-  expect(await look([byInternet], { owner: '2' })).toEqual([expect.stringMatching(/no route was found/)]);
+  expect(await observe([byInternet], { owner: '2' })).toEqual([expect.stringMatching(/no route was found/)]);
 });
 
 test('an existing cluster does not begin to archive without a route to S3', async () => {

@@ -26,8 +26,8 @@ export async function checkAwsRoute(
   const ways = await readVpcRoutes(ec2, vpcId);
 
   const apart = Object.values(subnets).flatMap((subnet) => {
-    const way = subnetRoute(ways, subnet, { call, publicAddress: publicAddresses });
-    return way.kind === 'way' ? [] : [{ ...way, subnet }];
+    const route = subnetRoute(ways, subnet, { call, publicAddress: publicAddresses });
+    return route.kind === 'way' ? [] : [{ ...route, subnet }];
   });
   const [first] = apart;
   if (first === undefined) return [];

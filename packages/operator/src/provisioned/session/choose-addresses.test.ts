@@ -11,7 +11,7 @@ const use = (address: string, more: Partial<AddressUse> = {}): AddressUse => ({
   cluster: undefined,
   ...more,
 });
-const wish: AddressRequest = {
+const request: AddressRequest = {
   nodes: [
     { name: 'consul-1', subnet: 'subnet-a' },
     { name: 'consul-2', subnet: 'subnet-b' },
@@ -31,7 +31,7 @@ const kept = (hold: NodePlacements['hold']): NodePlacements => ({
 });
 
 test('every node gets the last address of its subnet that is neither used nor reserved', () => {
-  expect(chooseAddresses(wish)).toEqual({
+  expect(chooseAddresses(request)).toEqual({
     addresses: { 'consul-1': '10.0.1.246', 'consul-2': '10.0.2.14', 'consul-4': '10.0.1.245' },
     taken: [],
   });
@@ -40,12 +40,12 @@ test('every node gets the last address of its subnet that is neither used nor re
 test("a node keeps its previous address, even if one of the cluster's interfaces holds it", () => {
   const own = use('10.0.1.40', { environment: 'prod', cluster: 'consul' });
   for (const uses of [[], [own]])
-    expect(chooseAddresses({ ...wish, uses, kept: kept('data') }).addresses['consul-1']).toBe('10.0.1.40');
+    expect(chooseAddresses({ ...request, uses, kept: kept('data') }).addresses['consul-1']).toBe('10.0.1.40');
 });
 
 // Safety rule: members identify each other by address, so they would reject a node's data under another one.
 test('a previous address that a foreign interface holds is reported, and not replaced', () => {
-  const chosen = chooseAddresses({ ...wish, uses: [use('10.0.1.40')], kept: kept('data') });
+  const chosen = chooseAddresses({ ...request, uses: [use('10.0.1.40')], kept: kept('data') });
   expect(chosen.taken).toEqual([
     { node: 'consul-1', address: '10.0.1.40', by: 'network interface eni-9 (of instance i-9)' },
   ]);
@@ -53,11 +53,11 @@ test('a previous address that a foreign interface holds is reported, and not rep
 });
 
 test('a node without data may get another address', () => {
-  const chosen = chooseAddresses({ ...wish, uses: [use('10.0.1.40')], kept: kept('nothing') });
+  const chosen = chooseAddresses({ ...request, uses: [use('10.0.1.40')], kept: kept('nothing') });
   expect(chosen).toMatchObject({ addresses: { 'consul-1': '10.0.1.247' }, taken: [] });
 });
 
 test('a node in a full subnet gets no address', () => {
   const uses = Array.from({ length: 16 }, (_, at) => use(`10.0.2.${String(at)}`));
-  expect(chooseAddresses({ ...wish, uses }).addresses).not.toHaveProperty('consul-2');
+  expect(chooseAddresses({ ...request, uses }).addresses).not.toHaveProperty('consul-2');
 });

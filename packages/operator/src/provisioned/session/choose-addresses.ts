@@ -40,10 +40,10 @@ const awsFirst = 4;
  * Chooses service addresses in existing subnets: the nodes' previous ones, else free ones. Starts at the end of a subnet, because fixed addresses are
  * usually assigned from its start. Pure.
  */
-export function chooseAddresses(wish: AddressRequest): ChosenAddresses {
-  const { nodes, subnets, uses } = wish;
+export function chooseAddresses(request: AddressRequest): ChosenAddresses {
+  const { nodes, subnets, uses } = request;
   // Assigns the nodes' previous addresses first, so that a new node cannot take one of them.
-  const { addresses: before, taken } = keptAddresses(wish);
+  const { addresses: before, taken } = keptAddresses(request);
   const addresses = { ...before };
   const stuck = new Set(taken.map(({ node }) => node));
   for (const { name, subnet } of nodes) {

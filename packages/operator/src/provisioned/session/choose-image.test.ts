@@ -21,9 +21,9 @@ function emptyEc2(): EC2Client {
 
 test('outside a checkout, the hint for a missing image is not an Nx target', async () => {
   const release = { image: { name: 'consul', version: 'v2' } } as DesiredDeployment;
-  const typed = commandHints('infra-v2', 'create', 'bin');
+  const hints = commandHints('infra-v2', 'create', 'bin');
 
-  await expect(chooseImage(emptyEc2(), release, null, typed)).rejects.toMatchObject({
+  await expect(chooseImage(emptyEc2(), release, null, hints)).rejects.toMatchObject({
     exitCode: 4,
     next: 'npx @moult/image-builder build FOLDER',
   });
@@ -50,7 +50,7 @@ test.each([
     session.clients.ec2Reads,
     release as unknown as DesiredDeployment,
     null,
-    session.typed,
+    session.hints,
   );
   expect(releaseOf(description, { ...chosen, strategy: 'swap' }).conversionBlocker).toEqual(blocker);
 });

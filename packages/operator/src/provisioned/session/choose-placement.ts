@@ -96,6 +96,6 @@ async function chooseBlock(
 
 /** Imports the local cloud lazily, so that commands on AWS start faster. */
 async function readMachineBlocks(): Promise<readonly string[]> {
-  const { blocksOfThisMachine } = await import('@moult/local-cloud/internal');
-  return blocksOfThisMachine();
+  const { listHostBlocks } = await import('@moult/local-cloud/internal');
+  return listHostBlocks();
 }

@@ -7,7 +7,7 @@ import type { SecretStores } from './cluster-stores.js';
  * Returns the store of operator-only secrets, or undefined if the caller's IAM policy is too old to allow reading them. Commands that do
  * not need them still work.
  */
-export async function allowedOperatorSecrets({
+export async function openAllowedOperatorSecrets({
   operators,
 }: SecretStores): Promise<ClusterSecrets | undefined> {
   try {

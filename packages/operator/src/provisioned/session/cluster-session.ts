@@ -1,4 +1,4 @@
-import { callerIdentity, type Clients, type SshAuth, type ClusterSecrets } from '@moult/aws/internal';
+import { readCallerIdentity, type Clients, type SshAuth, type ClusterSecrets } from '@moult/aws/internal';
 import type { Lifetime } from '@moult/cluster-stack/internal';
 import type { Entry, Observation, RunEvent } from '@moult/rolling-upgrade/internal';
 import type { ExitCode } from '@moult/service';
@@ -15,7 +15,7 @@ import type { CloudAccess } from '../../account/cloud-access.js';
 import type { OperationScope } from '../../operations/with-operation.js';
 import { readStackState, type StackState } from './stack-state.js';
 import type { ChosenImage } from './choose-image.js';
-import type { TypeSeen } from './instance-type.js';
+import type { InstanceTypeFacts } from './instance-type.js';
 import { type ClusterId, type ClusterStores, type SecretStores, secretStores } from './cluster-stores.js';
 import type { Runner } from '../../rollout/managed-cluster.js';
 import type { Frontend } from '../../program/frontend.js';
@@ -48,7 +48,7 @@ export interface ClusterSession {
   /** Resolves the SSH credentials. Lazy, because it queries the SSH agent and EC2. */
   readonly login: () => Promise<SshAuth>;
   /** The source address that AWS sees for SSH from this machine or its bastion. Resolved once, on first use. */
-  readonly seenAs: () => Promise<string>;
+  readonly findSourceAddress: () => Promise<string>;
   /** SSH sessions shared by the whole command. If omitted, each opened cluster has its own. */
   readonly sshPools?: SshPools | undefined;
   /** Cache of journal entries. Entries are immutable, so only newer ones are fetched. Omit to read all. */
@@ -56,7 +56,7 @@ export interface ClusterSession {
   /** Overrides the image in Terraform's launch template for this command only. Unlike `--image-id`, it is not remembered for later commands. */
   readonly image?: ChosenImage;
   /** Looks up an instance type in EC2. Omit to skip the lookup. */
-  readonly typeSeen?: (name: string) => Promise<TypeSeen>;
+  readonly describeInstanceType?: (name: string) => Promise<InstanceTypeFacts>;
   /** Folder of this environment on this machine: logs, Terraform's working files, snapshots. */
   readonly folder: string;
   /** Prints one line for the operator. */
@@ -66,7 +66,7 @@ export interface ClusterSession {
   /** The caller of the command. Default: this process. */
   readonly frontend?: Frontend;
   /** Called with every observation of the cluster, for reports. */
-  readonly onSeen?: (sight: Sight) => void;
+  readonly onObservation?: (sight: Sight) => void;
   /** The command that this session was admitted for. It is admitted again whenever it takes the lease. */
   readonly operations?: OperationScope;
   /** Called with the changes of each Terraform plan once it is applied; an empty list if the plan had none. */
@@ -87,7 +87,7 @@ export interface ClusterSession {
   /** The name under which this process holds the lease. It is unique to the process. */
   readonly holder: string;
   /** Formats commands for "next:" hints. */
-  readonly typed: CommandHints;
+  readonly hints: CommandHints;
   readonly now: () => Date;
 }
 
@@ -126,10 +126,10 @@ export function stateLocation(session: Pick<ClusterSession, 'config' | 'release'
 
 /** Reads the stack's Terraform state. Null if there is none. Throws an Error that names the object if it is corrupt. */
 export async function readCurrentStackState(
-  session: Pick<ClusterSession, 'clients' | 'config' | 'onSeen' | 'release' | 'stateBucket'>,
+  session: Pick<ClusterSession, 'clients' | 'config' | 'onObservation' | 'release' | 'stateBucket'>,
 ): Promise<StackState | null> {
   const state = await readStackState(session.clients.s3, stateLocation(session));
-  session.onSeen?.({ kind: 'stack', state });
+  session.onObservation?.({ kind: 'stack', state });
   return state;
 }
 
@@ -168,7 +168,7 @@ export function storesOf(session: ClusterSession): ClusterStores {
 
 /** Extracts the `Runner` from a session: the process's identity, output and options for executing a run. */
 export function runnerOf(session: ClusterSession): Runner {
-  const { holder, say, typed: hints, interrupts, now, writes, report = 'off', onEvent, frontend } = session;
+  const { holder, say, hints, interrupts, now, writes, report = 'off', onEvent, frontend } = session;
   const writeProbe = writes === 'tried' ? 'on' : 'off';
   const { roleNames } = session.release.service;
   const runner: Runner = {
@@ -187,7 +187,7 @@ export function runnerOf(session: ClusterSession): Runner {
     frontend,
   };
   if (session.checks === undefined) return runner;
-  const caller = async (): Promise<string> => (await callerIdentity(session.clients.sts)).arn;
+  const caller = async (): Promise<string> => (await readCallerIdentity(session.clients.sts)).arn;
   const { checks: given, cloud } = session;
   return {
     ...runner,

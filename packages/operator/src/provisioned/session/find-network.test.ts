@@ -30,7 +30,7 @@ function inAccount(
     id: clusterId(session),
     ec2: clients.ec2Reads,
     config: { ...session.config, ...config },
-    hints: session.typed,
+    hints: session.hints,
   };
 }
 

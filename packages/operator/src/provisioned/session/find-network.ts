@@ -1,9 +1,9 @@
 import {
-  addressesIn,
+  listUsedAddresses,
   type AddressTaken,
   findSubnets,
   listVpcs,
-  reservedBlocks,
+  listReservedBlocks,
   type SubnetFound,
 } from '@moult/aws/internal';
 import { type ClusterDescription, type ExistingNetwork, planAddresses } from '@moult/cluster-stack/internal';
@@ -39,13 +39,13 @@ export interface NetworkRequest {
  */
 export async function findNetwork(
   context: PlacementContext,
-  wish: NetworkRequest,
+  request: NetworkRequest,
 ): Promise<ExistingNetwork | undefined> {
   const { publicAddresses, reserveAddresses } = context.config;
   const found =
-    wish.current === null
-      ? await resolveNewNetwork(context, wish)
-      : await extendNetwork(context, wish.current, wish.nodes);
+    request.current === null
+      ? await resolveNewNetwork(context, request)
+      : await extendNetwork(context, request.current, request.nodes);
   if (found === undefined) return undefined;
   return {
     ...found,
@@ -81,9 +81,9 @@ async function resolveNewNetwork(
   if (ids === null) return undefined;
   const subnets = await lookUpSubnets(ec2, ids, nameSetting('subnets', hints));
   const [uses, vpcs, spaces] = await Promise.all([
-    addressesIn(ec2, ids),
+    listUsedAddresses(ec2, ids),
     listVpcs(ec2),
-    Promise.all(subnets.map(async (one) => ({ ...one, reserved: await reservedBlocks(ec2, one.id) }))),
+    Promise.all(subnets.map(async (one) => ({ ...one, reserved: await listReservedBlocks(ec2, one.id) }))),
   ]);
   const [{ vpc }] = subnets;
   const blocks = vpcs.find(({ id }) => id === vpc)?.blocks ?? [];

@@ -1,13 +1,13 @@
 import type { Clients } from '@moult/aws/internal';
 import { expect, test } from 'vitest';
-import { chooseZonesForType, createInstanceTypeLookup, type TypeSeen } from './instance-type.js';
+import { chooseZonesForType, createInstanceTypeLookup, type InstanceTypeFacts } from './instance-type.js';
 
 const small = { name: 't3.small', zones: null, architecture: 'x86_64' };
-const seen: TypeSeen = {
+const seen: InstanceTypeFacts = {
   type: { hypervisor: 'nitro', architectures: ['x86_64'] },
   zones: ['b', 'c', 'd', 'e'],
 };
-const unknown: TypeSeen = { type: 'unknown', zones: 'unknown' };
+const unknown: InstanceTypeFacts = { type: 'unknown', zones: 'unknown' };
 const available = ['a', 'b', 'c', 'd'];
 
 test('a new cluster uses zones that offer its instance type', () => {
@@ -38,9 +38,9 @@ test('a denied lookup causes one warning, and no refusal', async () => {
   const said: string[] = [];
   const denied = Object.assign(new Error('no'), { name: 'UnauthorizedOperation' });
   const ec2Reads = { send: () => Promise.reject(denied) } as unknown as Clients['ec2Reads'];
-  const look = createInstanceTypeLookup({ ec2Reads }, (line) => void said.push(line));
-  expect(await look('t3.small')).toEqual(unknown);
-  expect(await look('t3.small')).toEqual(unknown);
+  const observe = createInstanceTypeLookup({ ec2Reads }, (line) => void said.push(line));
+  expect(await observe('t3.small')).toEqual(unknown);
+  expect(await observe('t3.small')).toEqual(unknown);
   expect(said).toHaveLength(2);
   expect(said[0]).toMatch(/^warning: cannot look up .*t3\.small.*: UnauthorizedOperation$/);
 });

@@ -3,13 +3,13 @@ import {
   findInstanceType,
   type InstanceTypeFound,
   unfit,
-  zonesWith,
+  listZonesOffering,
 } from '@moult/aws/internal';
 import { CommandFailed } from '@moult/service';
 import { type CommandHints, nameSetting } from '../../render/command-hints.js';
 
 /** EC2's description of an instance type. `unknown` if the lookup failed. */
-export interface TypeSeen {
+export interface InstanceTypeFacts {
   readonly type: InstanceTypeFound | null | 'unknown';
   /** The availability zones that offer the instance type. */
   readonly zones: readonly string[] | 'unknown';
@@ -22,23 +22,23 @@ export interface TypeSeen {
 export function createInstanceTypeLookup(
   { ec2Reads }: Pick<Clients, 'ec2Reads'>,
   say: (line: string) => void,
-): (name: string) => Promise<TypeSeen> {
-  const asked = new Map<string, Promise<TypeSeen>>();
+): (name: string) => Promise<InstanceTypeFacts> {
+  const asked = new Map<string, Promise<InstanceTypeFacts>>();
   const answered = async <Answer>(question: Promise<Answer>, what: string): Promise<Answer | 'unknown'> =>
     question.catch((error: unknown) => {
       const because = error instanceof Error ? error.name : String(error);
       if (because !== 'UnsupportedOperation') say(`warning: cannot look up ${what}: ${because}`);
       return 'unknown' as const;
     });
-  const look = async (name: string): Promise<TypeSeen> => {
+  const observe = async (name: string): Promise<InstanceTypeFacts> => {
     const [type, zones] = await Promise.all([
       answered(findInstanceType(ec2Reads, name), `the instance type ${name}`),
-      answered(zonesWith(ec2Reads, name), `the zones that offer ${name}`),
+      answered(listZonesOffering(ec2Reads, name), `the zones that offer ${name}`),
     ]);
     return { type, zones };
   };
   return (name) => {
-    const seen = asked.get(name) ?? look(name);
+    const seen = asked.get(name) ?? observe(name);
     asked.set(name, seen);
     return seen;
   };
@@ -59,7 +59,7 @@ export interface InstanceTypeRequest {
  */
 export function chooseZonesForType(
   { name, zones, architecture }: InstanceTypeRequest,
-  seen: TypeSeen,
+  seen: InstanceTypeFacts,
   available: readonly string[],
   hints?: CommandHints,
 ): readonly string[] {

@@ -8,7 +8,7 @@ type Dated = Pick<Resource, 'kind' | 'expires'>;
  * Determines an environment's lifetime from the tags of existing resources, so that no flag can make a permanent one throwaway. After a `destroy` has
  * removed the network, the retained data decides.
  */
-export async function lifetimeOf(
+export async function readLifetime(
   { ec2Reads }: Pick<Clients, 'ec2Reads'>,
   { environment, cluster }: { readonly environment: string; readonly cluster: string },
   asked: string | undefined,
@@ -17,9 +17,9 @@ export async function lifetimeOf(
     (vpc) => vpc.environment === environment && vpc.cluster === cluster,
   );
   if (own !== undefined) return lifetimeBy([{ kind: 'vpc', expires: own.expires }], asked);
-  const things = await listResources(ec2Reads, environment);
+  const resources = await listResources(ec2Reads, environment);
   return lifetimeBy(
-    things.filter((one) => one.cluster === cluster),
+    resources.filter((one) => one.cluster === cluster),
     asked,
   );
 }
@@ -28,9 +28,9 @@ export async function lifetimeOf(
  * Derives the lifetime from the VPC's tags, or without a VPC from all resources. One permanent resource makes the environment permanent, so
  * that another's expiry cannot delete its data. Pure.
  */
-export function lifetimeBy(things: readonly Dated[], asked: string | undefined): Lifetime {
-  const network = things.filter(({ kind }) => kind === 'vpc');
-  const deciding = network.length > 0 ? network : things;
+export function lifetimeBy(resources: readonly Dated[], asked: string | undefined): Lifetime {
+  const network = resources.filter(({ kind }) => kind === 'vpc');
+  const deciding = network.length > 0 ? network : resources;
   if (deciding.some(({ expires }) => expires === undefined)) return { kind: 'lasting' };
   const [last] = deciding.flatMap(({ expires }) => expires ?? []).sort((one, other) => order(other, one));
   const expires = last ?? asked;

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { type SecretStore, type ServiceDefinition, tryParseJson } from '@moult/service';
 import { z } from 'zod';
 import type { SecretStores } from './cluster-stores.js';
-import { allowedOperatorSecrets } from './cluster-secrets.js';
+import { openAllowedOperatorSecrets } from './cluster-secrets.js';
 
 /** An operator-only secret with the new passwords of an unfinished rotation as JSON, and `null` afterwards. */
 const secret = 'next-passwords';
@@ -24,7 +24,7 @@ export async function isRotatingPasswords(
   service: ServiceDefinition,
   stores: SecretStores,
 ): Promise<boolean> {
-  const operators = service.provisioning?.passwords && (await allowedOperatorSecrets(stores));
+  const operators = service.provisioning?.passwords && (await openAllowedOperatorSecrets(stores));
   return operators !== undefined && (await readNextPasswords(operators)) !== null;
 }
 

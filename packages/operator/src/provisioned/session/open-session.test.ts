@@ -1,5 +1,5 @@
 import { newClients } from '@moult/aws';
-import { closeClients, callerIdentity } from '@moult/aws/internal';
+import { closeClients, readCallerIdentity } from '@moult/aws/internal';
 import { afterEach, expect, test, vi } from 'vitest';
 import type { CloudAccess } from '../../account/cloud-access.js';
 import { credentialsFailed } from '../../account/credentials-failed.js';
@@ -11,7 +11,7 @@ const keys = { accessKeyId: 'test', secretAccessKey: 'test' };
 /** The message for a failure of the first AWS call. */
 async function told(client: CloudAccess['client']): Promise<string> {
   const clients = newClients({ region: 'us-east-1', ...client });
-  const error: unknown = await callerIdentity(clients.sts).catch((reason: unknown) => reason);
+  const error: unknown = await readCallerIdentity(clients.sts).catch((reason: unknown) => reason);
   closeClients(clients);
   return credentialsFailed(error, { kind: 'aws', client, env: {}, backend: [] }).message;
 }

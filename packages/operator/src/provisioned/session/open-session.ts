@@ -1,13 +1,13 @@
 import { resolve } from 'node:path';
 import { newClients } from '@moult/aws';
 import {
-  egressAddress,
-  callerIdentity,
+  findEgressAddress,
+  readCallerIdentity,
   closeClients,
   readVia,
   refuseJump,
   type SshAuth,
-  viaAddress,
+  findViaAddress,
 } from '@moult/aws/internal';
 import type { Lifetime } from '@moult/cluster-stack/internal';
 import type { RunEvent } from '@moult/rolling-upgrade/internal';
@@ -23,7 +23,7 @@ import { type DesiredDeployment, requireProvisioning } from '../release/desired-
 import { type CloudAccess, commandVariables } from '../../account/cloud-access.js';
 import { type ClusterSession, clusterId, storesOf } from './cluster-session.js';
 import { createInstanceTypeLookup } from './instance-type.js';
-import { lifetimeOf } from './lifetime.js';
+import { readLifetime } from './lifetime.js';
 import { loginFor } from '../../account/login.js';
 import { chooseStateBucket, requireBucket } from '../../account/state-bucket.js';
 import { memoize } from '../../program/memoize.js';
@@ -49,7 +49,7 @@ export interface SessionOptions {
   /** The caller of the command. Default: this process. */
   readonly frontend?: Frontend;
   readonly interrupts: Interrupts;
-  readonly typed: CommandHints;
+  readonly hints: CommandHints;
   /** The root of Moult's local files. Default: `.moult` in the working folder. */
   readonly home?: string;
 }
@@ -78,13 +78,13 @@ export async function openAccountSession(parts: SessionOptions): Promise<Cluster
   if (misnamed !== undefined) throw CommandFailed.of('invalid-input', 1, `cluster: ${misnamed.message}.`);
   const clients = newClients(cloud.client);
   if (cloud.notice !== undefined) parts.say(cloud.notice);
-  const { account } = await callerIdentity(clients.sts).catch((error: unknown) => {
+  const { account } = await readCallerIdentity(clients.sts).catch((error: unknown) => {
     closeClients(clients);
     throw credentialsFailed(error, cloud);
   });
   const bucket = chooseStateBucket(config, account, cloud.kind);
   await requireBucket(clients, bucket);
-  const lifetime = parts.lifetime ?? (await lifetimeOf(clients, clusterId(parts), config.expires));
+  const lifetime = parts.lifetime ?? (await readLifetime(clients, clusterId(parts), config.expires));
   const folder = await openLocalFolder(parts);
   let login: Promise<SshAuth> | undefined;
   const sshPools = new SshPools();
@@ -99,14 +99,14 @@ export async function openAccountSession(parts: SessionOptions): Promise<Cluster
         parts.auth === undefined
           ? loginFor(config, clients, parts.environment)
           : Promise.resolve(parts.auth)),
-    seenAs: memoize(async () => {
+    findSourceAddress: memoize(async () => {
       const environment = childEnvironment('ssh', commandVariables(cloud));
       const via = config.via === undefined ? null : readVia(config.via);
-      if (via !== null) return viaAddress(via, { ec2: clients.ec2Reads, environment });
+      if (via !== null) return findViaAddress(via, { ec2: clients.ec2Reads, environment });
       await refuseJump(environment, { user: requireProvisioning(parts.release).loginUser });
-      return egressAddress(commandVariables(cloud));
+      return findEgressAddress(commandVariables(cloud));
     }),
-    typeSeen: createInstanceTypeLookup(clients, parts.say),
+    describeInstanceType: createInstanceTypeLookup(clients, parts.say),
     sshPools,
     entries: new Map(),
     folder,

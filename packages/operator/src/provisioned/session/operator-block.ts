@@ -7,7 +7,7 @@ import type { CloudAccess } from '../../account/cloud-access.js';
  * The CIDR block that may open SSH: the address that AWS sees for this machine or its bastion. `ask` returns that address, or rejects with the reason
  * why the operator must supply it. Memoize `ask` for repeated calls.
  */
-export async function operatorBlock(
+export async function findOperatorBlock(
   { kind, via }: Pick<CloudAccess, 'kind'> & Pick<Config, 'via'>,
   cidr: string,
   ask: () => Promise<string>,

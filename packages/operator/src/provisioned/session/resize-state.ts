@@ -1,7 +1,7 @@
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { hasLeader } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
-import { noMembersSeen } from '../../rollout/members.js';
+import { emptyObservation } from '../../rollout/members.js';
 import { type ClusterSession, readCurrentStackState } from './cluster-session.js';
 import { findSurplusVolumes, type StackState } from './stack-state.js';
 
@@ -18,7 +18,7 @@ export function isPartialSize(
   { release }: Pick<ClusterSession, 'release'>,
   count: number | undefined,
 ): boolean {
-  return count === 4 && hasLeader(release.service.rules(noMembersSeen, '').traits);
+  return count === 4 && hasLeader(release.service.rules(emptyObservation, '').traits);
 }
 
 /** The stack without the nodes that an unfinished resize adds. Pure. */
@@ -35,5 +35,5 @@ export async function refuseKeepingPartialSize(session: ClusterSession): Promise
   if (!isPartialSize(session, state?.description?.nodes.length)) return;
   const because =
     'An aborted resize has left 4 nodes: apply 3 or 5 first, so that the kept data can be used again.';
-  throw CommandFailed.of('resize-unfinished', 4, because, session.typed.other('apply'));
+  throw CommandFailed.of('resize-unfinished', 4, because, session.hints.other('apply'));
 }

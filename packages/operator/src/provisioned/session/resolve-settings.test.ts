@@ -39,7 +39,7 @@ const current: ClusterDescription = {
 const standing: ExistingCluster = {
   current,
   release: 'infra-v1',
-  seenFrom: '203.0.113.7/32',
+  sourceBlock: '203.0.113.7/32',
   expires: null,
 };
 const seenBefore: ClusterDescription = {
@@ -147,7 +147,7 @@ test('an explicit image stays for its release, until by-name resets it', () => {
 });
 
 test('a failed address lookup keeps the previous block, and an explicit block is not looked up', () => {
-  const { settled } = resolveSettings(config, { ...standing, current: seenBefore, seenFrom: null });
+  const { settled } = resolveSettings(config, { ...standing, current: seenBefore, sourceBlock: null });
   expect(settled.operator).toEqual({ cidr: '192.0.2.0/24', from: 'seen' });
   expect(followsOperator(config, current)).toBe(false);
   expect(followsOperator(config, seenBefore)).toBe(true);

@@ -1,7 +1,7 @@
 import type { ClientPort, ClusterClients, ClusterDescription } from '@moult/cluster-stack/internal';
 import ipaddr from 'ipaddr.js';
 import type { Config } from '../../config/config.js';
-import { sources, typedIn } from '../../config/sources.js';
+import { sources, nameFlagAndVariable } from '../../config/sources.js';
 import { clientRefusals, clientsOf, clientsText } from './resolve-clients.js';
 import { nameRefusals, networkPairs, networkRefusals } from './resolve-network.js';
 import type { CommandHints } from '../../render/command-hints.js';
@@ -48,7 +48,7 @@ export interface ExistingCluster {
   /** The ports that the release serves to clients. Omit if there are none. */
   readonly clientPorts?: readonly ClientPort[] | undefined;
   /** This machine's CIDR block as AWS sees it. Null if it is unknown or was not looked up. */
-  readonly seenFrom: string | null;
+  readonly sourceBlock: string | null;
   /** The environment's expiry time (ISO 8601), from its resources or else the flag. Null if it is permanent. */
   readonly expires: string | null;
 }
@@ -115,13 +115,13 @@ function countOf({ nodes }: ClusterDescription): number {
 
 function chooseOperatorBlock(
   asked: Config,
-  { current, seenFrom }: ExistingCluster,
+  { current, sourceBlock }: ExistingCluster,
 ): ResolvedSettings['operator'] {
   const previous = current?.choices;
   if (!followsOperator(asked, current))
     return { cidr: asked.operatorCidr ?? previous?.operatorCidr ?? null, from: 'given' };
   // If this machine's address cannot be detected, SSH stays open to the previous CIDR block.
-  return { cidr: seenFrom ?? previous?.operatorCidr ?? null, from: 'seen' };
+  return { cidr: sourceBlock ?? previous?.operatorCidr ?? null, from: 'seen' };
 }
 
 /** Returns the explicitly chosen image id, or null. An id from an earlier command is kept only while the release stays the same. */
@@ -158,8 +158,11 @@ function refusalsOf(asked: Config, settled: ResolvedSettings, standing: Existing
     ...clientRefusals({ asked: asked.clients, current, ports }, release),
     ...networkRefusals(asked, current),
     ...nameRefusals(asked, current),
-    ...checkBlock(standing.hints?.setting?.('cidr') ?? typedIn('cidr'), asked.cidr),
-    ...checkBlock(typedIn('operatorCidr'), asked.operatorCidr === 'auto' ? undefined : asked.operatorCidr),
+    ...checkBlock(standing.hints?.setting?.('cidr') ?? nameFlagAndVariable('cidr'), asked.cidr),
+    ...checkBlock(
+      nameFlagAndVariable('operatorCidr'),
+      asked.operatorCidr === 'auto' ? undefined : asked.operatorCidr,
+    ),
     ...(current === null ? [] : shapeRefusals(asked, settled, current, standing)),
     // Refuses an `--expires` that differs from the tags of existing resources, even kept volumes, so that a flag cannot make a permanent
     // environment throwaway.

@@ -50,11 +50,11 @@ export async function readStackState(
   // Safety rule: the output of a newer Moult is refused, because a stack without a valid output counts as unfinished.
   const output = JSON.stringify(parsed.data.outputs['cluster']?.value ?? null);
   const described = tryParseRecord(`the output "cluster" in ${where}`, output, clusterDescriptionSchema);
-  const seen = stateSeen(parsed.data, described.kind === 'parsed' ? described.value : null);
+  const seen = classifyState(parsed.data, described.kind === 'parsed' ? described.value : null);
   return { ...seen, revision: createHash('sha256').update(text).digest('hex') };
 }
 
-function stateSeen(
+function classifyState(
   { resources }: TerraformState,
   lastKnown: ClusterDescription | null,
 ): Omit<StackState, 'revision'> {

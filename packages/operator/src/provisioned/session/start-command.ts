@@ -20,7 +20,7 @@ export function withStartedCommand<Value>(
     } catch (error) {
       if (!(error instanceof TerraformFailed)) throw error;
       const sentences = [`terraform: ${error.message}`, error.advice, `log:  ${error.log}`];
-      throw CommandFailed.of('terraform-failed', 1, sentences, start.typed.again);
+      throw CommandFailed.of('terraform-failed', 1, sentences, start.hints.again);
     }
   });
 }

@@ -8,7 +8,7 @@ import { withOpenSession, withStartedCommand } from './start-command.js';
 import { commandHints } from '../../render/command-hints.js';
 import type { DesiredDeployment } from '../release/desired-deployment.js';
 import { processFrontend } from '../../program/frontend.js';
-import { typedOptions } from './typed-options.js';
+import { selectHintOptions } from './hint-options.js';
 
 /** The inputs of every command of a release. */
 export interface Invocation {
@@ -49,7 +49,11 @@ export async function withSessionOptions<Code extends number>(
   const through = environment['MOULT_NX'] === undefined ? 'bin' : 'nx';
   const [scope] = /^@[^/]+\//.exec(release.package.name) ?? [];
   const starter = variable(environment, 'MOULT_COMMAND');
-  const typed = commandHints(release.name, command, through, { ...typedOptions(invocation), scope, starter });
+  const hints = commandHints(release.name, command, through, {
+    ...selectHintOptions(invocation),
+    scope,
+    starter,
+  });
   const { config, checks } = await readSettings(invocation);
   refuseReservedName(config, invocation);
   // The local folder for logs and Terraform's working files. All durable state is in the state bucket.
@@ -57,7 +61,7 @@ export async function withSessionOptions<Code extends number>(
   const { credentials, interrupts } = invocation;
   const frontend = processFrontend();
   return withStartedCommand(
-    { config, checks, release, environment, typed, home, frontend, credentials, interrupts },
+    { config, checks, release, environment, hints, home, frontend, credentials, interrupts },
     work,
   );
 }

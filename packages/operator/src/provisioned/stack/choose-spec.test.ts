@@ -42,7 +42,7 @@ async function opened(
     ...session,
     config: { ...session.config, ...asked },
     cloud: { ...session.cloud, kind: 'aws' as const },
-    seenAs: () => Promise.resolve('203.0.113.7'),
+    findSourceAddress: () => Promise.resolve('203.0.113.7'),
   };
   return {
     to: (await chooseSpec(there, current)).spec.operatorCidr,

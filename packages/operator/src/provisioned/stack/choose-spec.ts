@@ -1,18 +1,18 @@
 import { createHash } from 'node:crypto';
-import { availableZones } from '@moult/aws/internal';
+import { listAvailableZones } from '@moult/aws/internal';
 import { type ClusterDescription, type ClusterSpec, clusterSpecSchema } from '@moult/cluster-stack/internal';
 import type { StrategyName } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { requireEnoughConnections } from '../../account/connection-limit.js';
 import type { Config } from '../../config/config.js';
-import { sources, typedIn } from '../../config/sources.js';
+import { sources, nameFlagAndVariable } from '../../config/sources.js';
 import { addArchive, listAwsCalls } from './archive.js';
 import { readSecretsNote, userDataOf } from '../../operations/secrets-note.js';
 import { chooseImage, type ChosenImage, secondaryBlockCautions } from '../session/choose-image.js';
 import { choosePlacement, type KnownPlacement } from '../session/choose-placement.js';
 import { type ClusterSession, clusterId, recordsOf } from '../session/cluster-session.js';
 import { type InstanceTypeRequest, chooseZonesForType } from '../session/instance-type.js';
-import { operatorBlock } from '../session/operator-block.js';
+import { findOperatorBlock } from '../session/operator-block.js';
 import {
   followsOperator,
   isClosedTo,
@@ -54,11 +54,11 @@ export async function chooseSpec(
   const { resize, marked } = chooseResize(request, existing);
   const { settled, changes, refusals } = resolveSettings(config, {
     resize,
-    hints: session.typed,
+    hints: session.hints,
     current: existing,
     release: release.name,
     clientPorts: release.clientPorts,
-    seenFrom: await detectOperatorBlock(session, existing, request),
+    sourceBlock: await detectOperatorBlock(session, existing, request),
     expires: lifetime.kind === 'throwaway' ? lifetime.expires : null,
   });
   if (refusals.length > 0) throw CommandFailed.of('setting-refused', 4, refusals);
@@ -69,7 +69,7 @@ export async function chooseSpec(
     id: clusterId(session),
     ec2: session.clients.ec2Reads,
     config,
-    hints: session.typed,
+    hints: session.hints,
     firstBlock,
   };
   const image = await resolveImage(session, settled.imageId);
@@ -138,10 +138,10 @@ function chooseResize(
 }
 
 function resolveImage(
-  { image, clients, release, typed }: ClusterSession,
+  { image, clients, release, hints }: ClusterSession,
   id: string | null,
 ): Promise<ChosenImage> {
-  return image === undefined ? chooseImage(clients.ec2Reads, release, id, typed) : Promise.resolve(image);
+  return image === undefined ? chooseImage(clients.ec2Reads, release, id, hints) : Promise.resolve(image);
 }
 
 /** The zones of the existing subnets, else those of the cluster. Null if it has none yet. */
@@ -162,7 +162,7 @@ async function chooseOperatorBlock(
 ): Promise<string> {
   const place = placeOf(session);
   const isReached = place.kind === 'local' || place.via !== undefined || network?.publicAddresses !== 'no';
-  if (isReached) return operatorBlock(place, cidr, session.seenAs);
+  if (isReached) return findOperatorBlock(place, cidr, session.findSourceAddress);
   throw CommandFailed.of(
     'operator-address-unknown',
     1,
@@ -198,7 +198,7 @@ export async function isLockedOut(session: ClusterSession, current: ClusterDescr
   const standing = {
     current,
     release: release.name,
-    seenFrom: await detectOperatorBlock(session, current),
+    sourceBlock: await detectOperatorBlock(session, current),
     expires: null,
   };
   return isClosedTo(resolveSettings(config, standing).settled.operator.cidr, current);
@@ -217,22 +217,24 @@ async function detectOperatorBlock(
   // cannot reach the instances.
   if (via === undefined && existing.network?.publicAddresses === 'no' && publicAddresses !== 'yes')
     return null;
-  return operatorBlock(placeOf(session), existing.cidr, session.seenAs).catch(() => null);
+  return findOperatorBlock(placeOf(session), existing.cidr, session.findSourceAddress).catch(() => null);
 }
 
 /** The settings that determine the operator's source address. */
-function placeOf({ cloud, config }: ClusterSession): Parameters<typeof operatorBlock>[0] {
+function placeOf({ cloud, config }: ClusterSession): Parameters<typeof findOperatorBlock>[0] {
   return { kind: cloud.kind, ...(config.via === undefined ? {} : { via: config.via }) };
 }
 
 /** Refuses an invalid spec, with messages that name the setting. */
-function refuseMalformed(spec: ClusterSpec, { typed }: ClusterSession): void {
+function refuseMalformed(spec: ClusterSpec, { hints }: ClusterSession): void {
   const { error } = clusterSpecSchema.safeParse(spec);
   if (error === undefined) return;
   const sentences = error.issues.map(({ path: [field, ...rest], message }) => {
     const name = String(field);
     const where =
-      name in sources ? (typed.setting?.(name as keyof Config) ?? typedIn(name as keyof Config)) : name;
+      name in sources
+        ? (hints.setting?.(name as keyof Config) ?? nameFlagAndVariable(name as keyof Config))
+        : name;
     return `${[where, ...rest].join('.')}: ${message}.`;
   });
   throw CommandFailed.of('invalid-input', 1, sentences);
@@ -244,8 +246,8 @@ async function chooseZones(
   fitting: InstanceTypeRequest,
 ): Promise<readonly string[]> {
   const [seen, available] = await Promise.all([
-    session.typeSeen?.(fitting.name) ?? ({ type: 'unknown', zones: 'unknown' } as const),
-    fitting.zones ?? availableZones(session.clients.ec2Reads),
+    session.describeInstanceType?.(fitting.name) ?? ({ type: 'unknown', zones: 'unknown' } as const),
+    fitting.zones ?? listAvailableZones(session.clients.ec2Reads),
   ]);
-  return chooseZonesForType(fitting, seen, available, session.typed);
+  return chooseZonesForType(fitting, seen, available, session.hints);
 }

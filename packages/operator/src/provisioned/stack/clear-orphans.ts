@@ -35,10 +35,10 @@ export async function findReclaimable(
   const listed = await listResources(session.clients.ec2Reads, null);
   refuseNameClash({ environment, cluster }, listed);
   // Safety rule: the volume of a removed node is never imported again.
-  const things = listed.filter(
+  const resources = listed.filter(
     (one) => one.environment === environment && one.cluster === cluster && one.node !== removedNode,
   );
-  const verdict = judgeOrphans(things, state?.ids ?? new Set());
+  const verdict = judgeOrphans(resources, state?.ids ?? new Set());
   if (verdict.kind === 'lost-state') {
     throw CommandFailed.of(
       'stack-lost',
@@ -46,8 +46,8 @@ export async function findReclaimable(
       `${verdict.instances.join(', ')} of ${environment} are running, but their network is not in Terraform's state: the state was lost; restore an earlier version of s3://${session.stateBucket}/terraform/${environment}/${cluster}.`,
     );
   }
-  const block = blockOfData(things);
-  const kept = placementsOf(things);
+  const block = blockOfData(resources);
+  const kept = placementsOf(resources);
   const known = { block, ...(kept === null ? {} : { places: kept }) };
   if (verdict.kind === 'none') return { ...known, volumes: {}, remove: [] };
   return { ...known, volumes: verdict.adopt, remove: verdict.remove };
@@ -61,9 +61,9 @@ export async function clearOrphans(
   const { clients, say } = session;
   const { remove, ...kept } = await findReclaimable(session, state);
   await clearRole(session, state);
-  for (const thing of remove) {
-    say(`left over from a killed run: ${thing.kind} ${thing.id} is removed`);
-    await removeResource(clients.ec2Reads, thing, session.interrupts.second);
+  for (const resource of remove) {
+    say(`left over from a killed run: ${resource.kind} ${resource.id} is removed`);
+    await removeResource(clients.ec2Reads, resource, session.interrupts.second);
   }
   for (const line of reclaimedLines(kept)) say(line);
   return kept;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { consul } from '@moult/consul-probe/service';
-import { newKeptAuthority } from '@moult/member-probe/internal/certificates';
+import { createStoredAuthority } from '@moult/member-probe/internal/certificates';
 import { account, testSession } from '../../testing/test-session.js';
 import { expiryLines, membersLines } from './cluster-cautions.js';
 import { writeSecretsNote } from '../../operations/secrets-note.js';
@@ -14,7 +14,7 @@ const certificateMs = 3_650 * day;
 test("Consul's expiring certificates are reported along with an unfinished rotation", async () => {
   const { session: from } = testSession(account({}));
   const made = Date.parse('2026-01-01');
-  const Value = await newKeptAuthority('test', {
+  const Value = await createStoredAuthority('test', {
     notBefore: new Date(made),
     notAfter: new Date(made + certificateMs),
   });

@@ -1,5 +1,5 @@
 import type { AccessGrant, ServiceDefinition } from '@moult/service';
-import { allowedOperatorSecrets } from '../session/cluster-secrets.js';
+import { openAllowedOperatorSecrets } from '../session/cluster-secrets.js';
 import { isRotatingPasswords } from '../session/next-passwords.js';
 import { renewalCautions, readSecretsNote } from '../../operations/secrets-note.js';
 import type { ClusterStores, SecretStores } from '../session/cluster-stores.js';
@@ -21,20 +21,20 @@ interface CautionContext {
 }
 
 /** Warnings about an unfinished rotation, and about certificates and credentials that expire soon. */
-export async function clusterCautions(
+export async function listClusterCautions(
   { records, secrets }: ClusterStores,
   context: CautionContext,
 ): Promise<readonly string[]> {
   const { service, hints, isRotating } = context;
   const [note, expiring, passwords] = await Promise.all([
     isRotating ? null : readSecretsNote(records),
-    expiryCautions(secrets, context),
-    passwordCautions(secrets, context),
+    listExpiryCautions(secrets, context),
+    listPasswordCautions(secrets, context),
   ]);
   return [...(note === null ? [] : renewalCautions(note, service, hints)), ...passwords, ...expiring];
 }
 
-async function passwordCautions(
+async function listPasswordCautions(
   secrets: SecretStores,
   { service, hints }: CautionContext,
 ): Promise<readonly string[]> {
@@ -44,11 +44,11 @@ async function passwordCautions(
   ];
 }
 
-async function expiryCautions(
+async function listExpiryCautions(
   secrets: SecretStores,
   { service: { access }, hints, now }: CautionContext,
 ): Promise<readonly string[]> {
-  const operators = access === undefined ? undefined : await allowedOperatorSecrets(secrets);
+  const operators = access === undefined ? undefined : await openAllowedOperatorSecrets(secrets);
   if (access === undefined || operators === undefined) return [];
   const end = (await access.membersEnd?.(operators, secrets.nodes)) ?? null;
   return [

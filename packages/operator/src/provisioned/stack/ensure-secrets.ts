@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { clusterInstances, secretLagMs } from '@moult/aws/internal';
+import { listClusterInstances, secretLagMs } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { CommandFailed, type SecretStore } from '@moult/service';
 import { type ClusterSession, storesOf, secretsOf } from '../session/cluster-session.js';
 import { ensureArchiveKey } from './archive.js';
-import { allowedOperatorSecrets } from '../session/cluster-secrets.js';
+import { openAllowedOperatorSecrets } from '../session/cluster-secrets.js';
 import { isSettled, readSecretsNote } from '../../operations/secrets-note.js';
 import type { RepairAdvice } from '../../rollout/managed-cluster.js';
 import { withClusterLease } from './with-cluster-lease.js';
@@ -36,9 +36,9 @@ async function ensureUnderLease(session: ClusterSession, description: ClusterDes
   const stores = storesOf(session);
   const secrets = stores.secrets.nodes;
   if (provisioning.operatorSecrets.length > 0) await refuseMissingSecrets(stores);
-  const operators = await allowedOperatorSecrets(stores.secrets);
+  const operators = await openAllowedOperatorSecrets(stores.secrets);
   if (operators !== undefined && isSettled(await readSecretsNote(stores.records))) {
-    const existing = await clusterInstances(stores.ec2, stores.id);
+    const existing = await listClusterInstances(stores.ec2, stores.id);
     const machines = existing.length === 0 ? 'none' : 'running';
     const part = { operators, access: access ?? 'open', machines } as const;
     await provisioning.ensureSecrets(secrets, description, now, part);
@@ -48,7 +48,7 @@ async function ensureUnderLease(session: ClusterSession, description: ClusterDes
   // access. An existing cluster works without them.
   if (operators === undefined && access === 'tokens' && (await secrets.list()).length === 0) {
     const because = `You may not write below ${secrets.path}-access, where the keys and passwords of a new cluster are kept.`;
-    throw CommandFailed.of('secrets-access-denied', 1, because, session.typed.other('policy'));
+    throw CommandFailed.of('secrets-access-denied', 1, because, session.hints.other('policy'));
   }
   await provisioning.ensureSecrets(secrets, description, now);
 }
@@ -74,7 +74,7 @@ export async function refuseLostSecrets(
   await sleep(secretLagMs);
   const lost = await listLostSecrets(session);
   if (lost.length === 0) return;
-  const { release, typed } = session;
+  const { release, hints } = session;
   const stores = storesOf(session);
   const secrets = stores.secrets.nodes;
   await refuseMissingSecrets(stores);
@@ -85,7 +85,7 @@ export async function refuseLostSecrets(
     session.now().getTime(),
   );
   const because = `${describeLostSecrets(session, lost)} A repair stores the missing secrets again.`;
-  throw CommandFailed.of('secret-missing', 4, because, typed.by(description.release, 'create'));
+  throw CommandFailed.of('secret-missing', 4, because, hints.by(description.release, 'create'));
 }
 
 /** The advice if a lost secret keeps the members from being queried, otherwise null. */
@@ -95,7 +95,7 @@ export async function adviseLostSecrets(session: ClusterSession): Promise<Omit<R
   if (lost.length === 0) return null;
   return {
     problems: [`${describeLostSecrets(session, lost)} The next command says how to store them again.`],
-    next: session.typed.other('plan'),
+    next: session.hints.other('plan'),
     cure: 'in-place',
     comesFirst: true,
   };
@@ -132,7 +132,7 @@ function ignoreWrites(store: SecretStore): SecretStore {
  */
 async function refuseMissingSecrets({ id, ec2, secrets: { nodes: secrets } }: ClusterStores): Promise<void> {
   if ((await secrets.list()).length > 0) return;
-  const machines = await clusterInstances(ec2, id);
+  const machines = await listClusterInstances(ec2, id);
   if (machines.length === 0) return;
   throw CommandFailed.of(
     'secret-missing',

@@ -9,7 +9,7 @@ export async function describeDataVolumes(
   { ec2Reads }: Pick<Clients, 'ec2Reads'>,
   volumes: Readonly<Record<string, string>>,
 ): Promise<ReadonlyMap<string, Volume>> {
-  const found = await volumesAmong(ec2Reads, Object.values(volumes));
+  const found = await describeExistingVolumes(ec2Reads, Object.values(volumes));
   return new Map(
     Object.entries(volumes).flatMap(([node, id]) =>
       found.filter(({ VolumeId }) => VolumeId === id).map((volume) => [node, volume] as const),
@@ -37,7 +37,9 @@ export async function tagVolumesWithBlock(
   { adopt = {}, cidr }: Pick<ClusterSpec, 'adopt' | 'cidr'>,
   own: readonly string[],
 ): Promise<void> {
-  const wrong = (await volumesAmong(ec2Reads, own)).filter(({ Tags }) => tagOf(Tags, tagKeys.block) !== cidr);
+  const wrong = (await describeExistingVolumes(ec2Reads, own)).filter(
+    ({ Tags }) => tagOf(Tags, tagKeys.block) !== cidr,
+  );
   const Resources = [...Object.values(adopt), ...wrong.flatMap(({ VolumeId }) => VolumeId ?? [])];
   if (Resources.length === 0) return;
   await ec2Reads.send(new CreateTagsCommand({ Resources, Tags: [{ Key: tagKeys.block, Value: cidr }] }));
@@ -47,7 +49,10 @@ export async function tagVolumesWithBlock(
  * Describes the volumes with these ids. It uses a filter, so that a missing volume is omitted instead of failing the call; Terraform
  * reports it later.
  */
-async function volumesAmong(ec2: Clients['ec2Reads'], ids: readonly string[]): Promise<readonly Volume[]> {
+async function describeExistingVolumes(
+  ec2: Clients['ec2Reads'],
+  ids: readonly string[],
+): Promise<readonly Volume[]> {
   if (ids.length === 0) return [];
   const which = { Filters: [{ Name: 'volume-id', Values: [...ids] }] };
   const { Volumes = [] } = await ec2.send(new DescribeVolumesCommand(which));

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { reclaimedLines } from './clear-orphans.js';
 import { blockOfData, judgeOrphans } from './orphans.js';
 
-const thing = (kind: Resource['kind'], id: string, more: Partial<Resource> = {}): Resource => ({
+const buildResource = (kind: Resource['kind'], id: string, more: Partial<Resource> = {}): Resource => ({
   kind,
   id,
   environment: 'prod',
@@ -15,12 +15,16 @@ const thing = (kind: Resource['kind'], id: string, more: Partial<Resource> = {})
   ...more,
 });
 
-const vpc = thing('vpc', 'vpc-1');
-const subnet = thing('subnet', 'subnet-1');
-const volume = thing('volume', 'vol-1', { node: 'consul-1' });
+const vpc = buildResource('vpc', 'vpc-1');
+const subnet = buildResource('subnet', 'subnet-1');
+const volume = buildResource('volume', 'vol-1', { node: 'consul-1' });
 
 test('resources in the state, and those of the engine, are not orphans', () => {
-  const made = [thing('instance', 'i-1'), thing('snapshot', 'snap-1'), thing('volume', 'vol-root')];
+  const made = [
+    buildResource('instance', 'i-1'),
+    buildResource('snapshot', 'snap-1'),
+    buildResource('volume', 'vol-root'),
+  ];
   expect(judgeOrphans([vpc, ...made], new Set(['vpc-1']))).toEqual({ kind: 'none' });
 });
 
@@ -33,7 +37,7 @@ test("unused resources are removed in order, and a node's volume is imported", (
 });
 
 test('nothing is removed while an instance exists, because the state was lost', () => {
-  expect(judgeOrphans([thing('instance', 'i-1'), vpc], new Set())).toEqual({
+  expect(judgeOrphans([buildResource('instance', 'i-1'), vpc], new Set())).toEqual({
     kind: 'lost-state',
     instances: ['i-1'],
   });
@@ -41,7 +45,7 @@ test('nothing is removed while an instance exists, because the state was lost', 
 
 test('kept data determines the CIDR block; data from two blocks is refused', () => {
   const data = (id: string, node: string, block: string) =>
-    thing('volume', id, { node, block, initialised: true });
+    buildResource('volume', id, { node, block, initialised: true });
   const [one, two] = [data('vol-1', 'consul-1', '10.7.0.0/16'), data('vol-2', 'consul-2', '10.7.0.0/16')];
   expect(blockOfData([one, two])).toBe('10.7.0.0/16');
   const stray = data('vol-2', 'consul-2', '10.8.0.0/16');
@@ -50,7 +54,7 @@ test('kept data determines the CIDR block; data from two blocks is refused', () 
 });
 
 test('of two volumes of a node, the one with data is chosen; two with data are refused', () => {
-  const full = thing('volume', 'vol-2', { node: 'consul-1', initialised: true });
+  const full = buildResource('volume', 'vol-2', { node: 'consul-1', initialised: true });
   expect(judgeOrphans([volume, full], new Set())).toMatchObject({ adopt: { 'consul-1': 'vol-2' } });
   expect(judgeOrphans([full, volume], new Set())).toMatchObject({ adopt: { 'consul-1': 'vol-2' } });
   const other = { ...full, id: 'vol-3' };

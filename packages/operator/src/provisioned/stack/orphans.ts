@@ -30,22 +30,22 @@ const terraforms = new Set<Resource['kind']>([
  * Classifies the leftover resources of a killed run. A node's volume is always imported, blank or not, and never removed. While the cluster has an
  * instance, nothing is removed: the state was lost and the resources are in use. Pure.
  */
-export function judgeOrphans(things: readonly Resource[], known: ReadonlySet<string>): OrphanVerdict {
-  const orphans = things.filter(
+export function judgeOrphans(resources: readonly Resource[], known: ReadonlySet<string>): OrphanVerdict {
+  const orphans = resources.filter(
     ({ kind, id, node }) =>
       terraforms.has(kind) && !known.has(id) && (kind !== 'volume' || node !== undefined),
   );
   if (orphans.length === 0) return { kind: 'none' };
   const volumes = orphans.filter(({ kind }) => kind === 'volume');
   const remove = orphans.filter(({ kind }) => kind !== 'volume');
-  const instances = things.filter(({ kind }) => kind === 'instance').map(({ id }) => id);
+  const instances = resources.filter(({ kind }) => kind === 'instance').map(({ id }) => id);
   if (remove.length > 0 && instances.length > 0) return { kind: 'lost-state', instances };
   return { kind: 'clean', adopt: volumesByNode(volumes), remove };
 }
 
 /** The CIDR block of the member addresses in the cluster's data. Null if there is no data. Pure. */
-export function blockOfData(things: readonly Resource[]): string | null {
-  const data = things.filter(
+export function blockOfData(resources: readonly Resource[]): string | null {
+  const data = resources.filter(
     ({ kind, node, initialised }) => kind === 'volume' && node !== undefined && initialised,
   );
   const blocks = new Set(data.flatMap(({ block }) => block ?? []));
@@ -60,8 +60,10 @@ export function blockOfData(things: readonly Resource[]): string | null {
 }
 
 /** The nodes' previous placements in an existing VPC. Null if no volume records one. Pure. */
-export function placementsOf(things: readonly Resource[]): NodePlacements | null {
-  const volumes = things.filter(({ kind, node, place }) => kind === 'volume' && node !== undefined && place);
+export function placementsOf(resources: readonly Resource[]): NodePlacements | null {
+  const volumes = resources.filter(
+    ({ kind, node, place }) => kind === 'volume' && node !== undefined && place,
+  );
   if (volumes.length === 0) return null;
   // Volumes with data are sorted last, so that they win if a node has two volumes.
   const byData = [...volumes].sort((one, other) => Number(one.initialised) - Number(other.initialised));

@@ -9,7 +9,7 @@ import type { StackState } from '../session/stack-state.js';
 import { findTerraform } from '../terraform/find-terraform.js';
 import type { PlannedChange } from '../terraform/messages.js';
 import { planFile, type SavedPlan } from '../terraform/terraform.js';
-import { resourceDigest } from './resource-digest.js';
+import { computeResourceDigest } from './resource-digest.js';
 import { Stack, type Workspace, writeConfiguration } from './stack.js';
 
 /** Whether a cached Terraform plan may be used. `counts` reuses it if nothing has changed since; `ignored` always runs Terraform. */
@@ -123,7 +123,7 @@ function digestResources(
   spec: ClusterSpec,
   state: StackState | null,
 ): Promise<string | null> {
-  if (state?.description != null) return resourceDigest(clients, state.resources);
+  if (state?.description != null) return computeResourceDigest(clients, state.resources);
   return Promise.resolve(state === null && spec.adopt === undefined ? 'none' : null);
 }
 

@@ -87,7 +87,7 @@ test('the session of a definition knows whether it requires a rehearsal', () => 
 
 test("a restore marks the session in which it creates a definition's cluster", async () => {
   const operator = new SimulatedOperator();
-  const change = vi.spyOn(changes, 'provisionedChange');
+  const change = vi.spyOn(changes, 'readProvisionedChange');
   vi.spyOn(restores, 'restore').mockImplementation(
     async (_, { creator }) => (await creator?.())?.create() ?? 1,
   );

@@ -1,4 +1,4 @@
-import { clusterInstances } from '@moult/aws/internal';
+import { listClusterInstances } from '@moult/aws/internal';
 import { type ClusterDescription, planAddresses } from '@moult/cluster-stack/internal';
 import { CommandFailed } from '@moult/service';
 import { nameSetting } from '../../render/command-hints.js';
@@ -46,7 +46,7 @@ export async function refuseDamagingStart(
   const { clients, release } = session;
   if (!isProductionSession(session) || !keepsData(session)) return;
   if (release.service.findDataDamage?.(serviceVersion) === undefined) return;
-  if (stack !== null && (await clusterInstances(clients.ec2Reads, clusterId(session))).length > 0) return;
+  if (stack !== null && (await listClusterInstances(clients.ec2Reads, clusterId(session))).length > 0) return;
   const lastUsed = await readVolumeVersions(session);
   const hasVersion =
     lastUsed.length > 0 ? mayHoldVersion(lastUsed, serviceVersion) : stack?.imageId === image.id;
@@ -54,13 +54,13 @@ export async function refuseDamagingStart(
 }
 
 /** Safety rule: the voters keep their majority if any one zone is lost. */
-function refuseZoneMajority({ typed }: ClusterSession, spec: ChosenSpec['spec']): void {
+function refuseZoneMajority({ hints }: ClusterSession, spec: ChosenSpec['spec']): void {
   const { nodes } = planAddresses(spec);
   const most = Math.max(...spec.zones.map((zone) => nodes.filter((node) => node.zone === zone).length));
   if (2 * most < nodes.length) return;
   throw CommandFailed.of(
     'unsafe-size',
     4,
-    `${String(most)} of ${String(nodes.length)} voters would be in one zone, so the loss of that zone would end the quorum. Set ${nameSetting('nodes', typed)} to ${String(nodes.length - 1)} or ${String(nodes.length + 1)}.`,
+    `${String(most)} of ${String(nodes.length)} voters would be in one zone, so the loss of that zone would end the quorum. Set ${nameSetting('nodes', hints)} to ${String(nodes.length - 1)} or ${String(nodes.length + 1)}.`,
   );
 }

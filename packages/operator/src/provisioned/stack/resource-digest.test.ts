@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { awsClients } from '../../testing/aws-clients.js';
-import { resourceDigest } from './resource-digest.js';
+import { computeResourceDigest } from './resource-digest.js';
 
 const volume = {
   VolumeId: 'vol-1',
@@ -23,7 +23,7 @@ const answers = {
   ListAttachedRolePoliciesCommand: { AttachedPolicies: [] },
 };
 const digest = (more: Parameters<typeof awsClients>[0] = {}) =>
-  resourceDigest(awsClients({ ...answers, ...more }), resources);
+  computeResourceDigest(awsClients({ ...answers, ...more }), resources);
 
 test('the digest ignores the order of responses and the last use of a role', async () => {
   const first = await digest();
@@ -50,5 +50,5 @@ test('there is no digest if a response is truncated, or a resource type is unkno
   expect(await digest({ ListAttachedRolePoliciesCommand: { IsTruncated: true } })).toBeNull();
   expect(await digest({ DescribeVolumesCommand: new Error('InvalidVolume.NotFound') })).toBeNull();
   const record = { type: 'aws_route53_record', attributes: { id: 'Z1_consul_A' } };
-  expect(await resourceDigest(awsClients(answers), [...resources, record])).toBeNull();
+  expect(await computeResourceDigest(awsClients(answers), [...resources, record])).toBeNull();
 });

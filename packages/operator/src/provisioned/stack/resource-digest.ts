@@ -118,7 +118,7 @@ const asked: Readonly<Record<string, readonly [keyof typeof questions, attribute
  * A digest of the AWS responses that Terraform's refresh would get. While it is unchanged, Terraform sees no drift. Null if a resource is missing or of
  * an unknown type, or if a request fails.
  */
-export async function resourceDigest(
+export async function computeResourceDigest(
   clients: Reads,
   resources: readonly StateResource[],
 ): Promise<string | null> {

@@ -19,7 +19,7 @@ test('a cluster without a note was never rotated, and its user data is unchanged
   expect(await readSecretsNote(recordsOf(session))).toEqual(neverRenewed);
   expect(isSettled(neverRenewed)).toBe(true);
   expect(
-    renewalCautions(await readSecretsNote(recordsOf(session)), session.release.service, session.typed),
+    renewalCautions(await readSecretsNote(recordsOf(session)), session.release.service, session.hints),
   ).toEqual([]);
   for (const text of ['', '#!/bin/sh\n']) expect(userDataOf(text, neverRenewed)).toBe(text);
 });
@@ -45,7 +45,7 @@ test('an unfinished rotation is reported with the command that continues it', as
   };
   await writeSecretsNote(recordsOf(there), stage);
   expect(await readSecretsNote(recordsOf(there))).toEqual(stage);
-  expect(renewalCautions(stage, there.release.service, there.typed)).toEqual([
+  expect(renewalCautions(stage, there.release.service, there.hints)).toEqual([
     'The rotation of certificates and keys is not finished: the old and the new CAs are trusted. To continue: npx infra-v1 renew-certificates',
   ]);
 });
@@ -54,7 +54,7 @@ test('an unfinished --reread is reported with its own command', async () => {
   const { session } = testSession(account({}));
   await writeSecretsNote(recordsOf(session), { ...stage, stage: 'reread' });
   expect(
-    renewalCautions(await readSecretsNote(recordsOf(session)), session.release.service, session.typed),
+    renewalCautions(await readSecretsNote(recordsOf(session)), session.release.service, session.hints),
   ).toEqual([expect.stringMatching(/renew-certificates --reread$/)]);
 });
 

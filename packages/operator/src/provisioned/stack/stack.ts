@@ -85,13 +85,13 @@ export class Stack implements AsyncDisposable {
 
   /** Creates a saved plan. Removes a provably stale lock first. */
   async plan(options: { readonly destroy?: boolean } = {}): Promise<SavedPlan> {
-    const plan = await this.#unlocked(() => this.#terraform.plan(options));
+    const plan = await this.#runUnlocked(() => this.#terraform.plan(options));
     this.#notes.alone();
     return plan;
   }
 
   /** Runs `work`, which needs the state lock. Removes a provably stale lock and retries. */
-  async #unlocked<Value>(work: () => Promise<Value>): Promise<Value> {
+  async #runUnlocked<Value>(work: () => Promise<Value>): Promise<Value> {
     try {
       return await work();
     } catch (error) {
@@ -122,7 +122,7 @@ export class Stack implements AsyncDisposable {
 
   /** Untaints volumes whose creation was interrupted: they exist, and replacing them gains nothing. */
   async keepTainted(addresses: readonly string[]): Promise<void> {
-    await this.#unlocked(() => this.#terraform.untaint(addresses));
+    await this.#runUnlocked(() => this.#terraform.untaint(addresses));
   }
 
   /** Takes resources out of the state; they stay in the cloud. */

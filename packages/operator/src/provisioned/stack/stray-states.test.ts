@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { readStackState } from '../session/stack-state.js';
 import { MemoryObjects } from '../../testing/memory-objects.js';
-import { strayLines, strayStates } from './stray-states.js';
+import { describeStrayStates, findStrayStates } from './stray-states.js';
 
 const bucket = 'moult-state';
 const at = { bucket, environment: 'prod', cluster: 'consul' };
@@ -29,7 +29,11 @@ test('a state from a run with TF_WORKSPACE is reported with its unused resources
     'terraform/prod/consul': state('vpc-1', 'vol-1'),
     'env:/staging/terraform/prod/consul': state('vpc-2', 'vol-2', 'vol-1', 'rtb-2'),
   });
-  const lines = await strayLines(s3, at, await readStackState(s3, { bucket, key: 'terraform/prod/consul' }));
+  const lines = await describeStrayStates(
+    s3,
+    at,
+    await readStackState(s3, { bucket, key: 'terraform/prod/consul' }),
+  );
   expect(lines).toEqual([
     'a run with TF_WORKSPACE=staging created a second state, s3://moult-state/env:/staging/terraform/prod/consul, with resources that this cluster does not use (vpc-2, vol-2): remove them and their dependents, then the state',
   ]);
@@ -42,7 +46,7 @@ test('a stray state is reported without resources if a new cluster imports them,
     'env:/staging/terraform/prod/consul': state('vpc-2'),
     'env:/b/terraform/prod/consul': 'x',
   });
-  expect(await strayLines(s3, at, null)).toEqual([
+  expect(await describeStrayStates(s3, at, null)).toEqual([
     `a run with TF_WORKSPACE=staging created a second state, s3://moult-state/env:/staging/terraform/prod/consul, ${unused}`,
     `a run with TF_WORKSPACE=b created a second state, s3://moult-state/env:/b/terraform/prod/consul, ${unused}`,
   ]);
@@ -51,8 +55,8 @@ test('a stray state is reported without resources if a new cluster imports them,
 test('states of other clusters, environments and projects are ignored', async () => {
   const keys = ['terraform/prod/etcd', 'terraform/prod/consul-2', 'terraform/test/consul', 'terraform/prod'];
   const s3 = storeWith(Object.fromEntries(keys.map((key) => [`env:/staging/${key}`, state()])));
-  expect(await strayStates(s3, at)).toEqual([]);
-  expect((await strayStates(s3, { ...at, cluster: null })).map(({ key }) => key)).toEqual([
+  expect(await findStrayStates(s3, at)).toEqual([]);
+  expect((await findStrayStates(s3, { ...at, cluster: null })).map(({ key }) => key)).toEqual([
     'env:/staging/terraform/prod/etcd',
     'env:/staging/terraform/prod/consul-2',
   ]);

@@ -15,7 +15,7 @@ const workspaces = 'env:/';
  * Finds the cluster's states in other Terraform workspaces. Earlier Moult versions created one if `TF_WORKSPACE` was set, along with an
  * unused second network and data volumes. `cluster` is null for a whole environment.
  */
-export async function strayStates(
+export async function findStrayStates(
   s3: S3Client,
   at: { readonly bucket: string; readonly environment: string; readonly cluster: string | null },
 ): Promise<readonly StrayState[]> {
@@ -33,12 +33,12 @@ export async function strayStates(
 }
 
 /** A warning for each stray state. `state` is the cluster's own. An unreadable stray state is named without its contents. */
-export async function strayLines(
+export async function describeStrayStates(
   s3: S3Client,
   at: { readonly bucket: string; readonly environment: string; readonly cluster: string },
   state: StackState | null,
 ): Promise<readonly string[]> {
-  const strays = await strayStates(s3, at);
+  const strays = await findStrayStates(s3, at);
   return Promise.all(
     strays.map(async (stray) => {
       const its = await readStackState(s3, { bucket: at.bucket, key: stray.key }).catch(() => null);
@@ -52,8 +52,8 @@ export async function strayLines(
 
 /** The warning for one stray state, with its unused VPCs and volumes. Pure. */
 function strayLine(where: string, workspace: string, unused: readonly string[]): string {
-  const things = unused.filter((id) => /^(vpc|vol)-/.test(id));
+  const resources = unused.filter((id) => /^(vpc|vol)-/.test(id));
   const made = `a run with TF_WORKSPACE=${workspace} created a second state, ${where}`;
-  if (things.length === 0) return `${made}, which Moult does not use: remove it`;
-  return `${made}, with resources that this cluster does not use (${things.join(', ')}): remove them and their dependents, then the state`;
+  if (resources.length === 0) return `${made}, which Moult does not use: remove it`;
+  return `${made}, with resources that this cluster does not use (${resources.join(', ')}): remove them and their dependents, then the state`;
 }

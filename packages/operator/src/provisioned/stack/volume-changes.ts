@@ -1,5 +1,5 @@
 import type { Volume } from '@aws-sdk/client-ec2';
-import { volumesBeingModified } from '@moult/aws/internal';
+import { listVolumeModifications } from '@moult/aws/internal';
 import { type ClusterSpec, planAddresses } from '@moult/cluster-stack/internal';
 import { CommandFailed } from '@moult/service';
 import { type ClusterSession, readCurrentStackState } from '../session/cluster-session.js';
@@ -86,7 +86,7 @@ export async function refuseBusyVolumes(
 
 /** Like {@link refuseBusyVolumes}, for the volumes with these ids. */
 export async function refuseIfBeingModified(session: ClusterSession, ids: readonly string[]): Promise<void> {
-  const busy = await volumesBeingModified(session.clients.ec2Reads, ids);
+  const busy = await listVolumeModifications(session.clients.ec2Reads, ids);
   if (busy === 'denied') {
     session.say('warning: EC2 may refuse the volume changes: ec2:DescribeVolumesModifications is denied');
     return;
@@ -94,12 +94,12 @@ export async function refuseIfBeingModified(session: ClusterSession, ids: readon
   if (busy.length === 0) return;
   const list = busy.map(({ volume, state, percent }) => `${volume} (${state}, ${String(percent)} %)`);
   const because = `EC2 modifies a volume only after its last modification has completed, which can take hours. Still in progress: ${list.join(', ')}. Nothing was changed: wait, or revert the edit of the volumes.`;
-  throw CommandFailed.of('volume-busy', 4, because, session.typed.again);
+  throw CommandFailed.of('volume-busy', 4, because, session.hints.again);
 }
 
 /** Whether EC2 reports an unfinished modification of one of the cluster's data volumes. */
 export async function hasBusyVolume(session: ClusterSession): Promise<boolean> {
   const ids = [...volumesIn(await readCurrentStackState(session)).values()];
-  const busy = await volumesBeingModified(session.clients.ec2Reads, ids);
+  const busy = await listVolumeModifications(session.clients.ec2Reads, ids);
   return busy !== 'denied' && busy.length > 0;
 }

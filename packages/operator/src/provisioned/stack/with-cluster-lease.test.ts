@@ -18,7 +18,7 @@ beforeEach(() => {
   [first, second] = [new AbortController(), new AbortController()];
 });
 
-function groundOf(holder: string): ClusterSession {
+function createSession(holder: string): ClusterSession {
   const clients = { ...newClients({ region: 'us-east-1' }), s3: store.client() };
   return {
     clients,
@@ -28,7 +28,7 @@ function groundOf(holder: string): ClusterSession {
     config: { environment: 'prod' },
     release: { service: { name: 'consul' } },
     interrupts: { first: first.signal, second: second.signal },
-    typed: {
+    hints: {
       again: 'npx @moult/infra-v1 create',
       other: (command: string) => `npx @moult/infra-v1 ${command}`,
     },
@@ -44,14 +44,14 @@ function takenBy(holder: string): void {
 }
 
 test('work runs under the lease, which is then released', async () => {
-  const seen = await withClusterLease(groundOf('ada'), () => Promise.resolve(held()));
+  const seen = await withClusterLease(createSession('ada'), () => Promise.resolve(held()));
   expect(seen).toMatchObject({ holder: 'ada', state: 'held' });
   expect(held().state).toBe('released');
 });
 
 test('of two concurrent commands, one runs and the other is told the holder', async () => {
-  const working = withClusterLease(groundOf('ada'), async () => {
-    await expect(withClusterLease(groundOf('grace'), () => Promise.resolve())).rejects.toThrow(
+  const working = withClusterLease(createSession('ada'), async () => {
+    await expect(withClusterLease(createSession('grace'), () => Promise.resolve())).rejects.toThrow(
       'ada holds the lease',
     );
   });
@@ -60,7 +60,7 @@ test('of two concurrent commands, one runs and the other is told the holder', as
 
 // Safety rule: a process that has lost its lease sends no AWS request. Removing `gated` from with-cluster-lease.ts makes this test fail.
 test('the clients of a runner that has lost the lease send no more requests', async () => {
-  const session = groundOf('ada');
+  const session = createSession('ada');
   const working = withClusterLease(session, async (leased) => {
     const { s3 } = leased.session.clients;
     await s3.send(new PutObjectCommand({ Bucket, Key: 'before', Body: 'x' }));
@@ -85,14 +85,14 @@ test('the clients of a runner that has lost the lease send no more requests', as
 // with-cluster-lease.ts makes this test fail.
 test('work under the lease has separate SSH sessions, which are not reopened once it is lost', async () => {
   await using sshPools = new SshPools();
-  const session = { ...groundOf('ada'), sshPools };
+  const session = { ...createSession('ada'), sshPools };
   expect(await withClusterLease(session, (leased) => Promise.resolve(leased.session.sshPools))).not.toBe(
     sshPools,
   );
 });
 
 test("the first interrupt stops Terraform's plan, and only the second stops an apply", async () => {
-  await withClusterLease(groundOf('ada'), ({ signals }) => {
+  await withClusterLease(createSession('ada'), ({ signals }) => {
     first.abort();
     expect([signals.leave.aborted, signals.stop.aborted]).toEqual([true, false]);
     second.abort();

@@ -18,7 +18,7 @@ import type { ClusterSpec } from '@moult/cluster-stack/internal';
 import { LocalCloud } from '@moult/local-cloud';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { readStackState } from '../session/stack-state.js';
-import { resourceDigest } from '../stack/resource-digest.js';
+import { computeResourceDigest } from '../stack/resource-digest.js';
 import { findTerraform } from './find-terraform.js';
 import { Terraform } from './terraform.js';
 
@@ -143,7 +143,7 @@ test('the digest of a stack covers every request of the provider, and detects ma
   await terraform.init();
   await terraform.apply(await terraform.plan());
   const state = await readStackState(clients.s3, { bucket, key: 'terraform/test-found/consul' });
-  const digest = (): Promise<string | null> => resourceDigest(clients, state?.resources ?? []);
+  const digest = (): Promise<string | null> => computeResourceDigest(clients, state?.resources ?? []);
 
   const providerBegan = new Date();
   await terraform.plan();

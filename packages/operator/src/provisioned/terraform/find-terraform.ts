@@ -25,7 +25,7 @@ export function findTerraform(environment: Readonly<Record<string, string | unde
 const versionSchema = z.object({ terraform_version: z.string() });
 
 /** Explains a failure if Terraform is missing or too old, which its own error does not make clear. Null otherwise. */
-export async function whyUnusable(
+export async function explainUnusable(
   binary: string,
   env: Readonly<Record<string, string>>,
 ): Promise<string | null> {

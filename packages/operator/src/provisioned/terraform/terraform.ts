@@ -6,7 +6,7 @@ import { deadlines, type TerraformWork } from './deadlines.js';
 import { differencesIn } from './differences.js';
 import { buildEnvironment } from './environment.js';
 import { explain } from './explain.js';
-import { whyUnusable } from './find-terraform.js';
+import { explainUnusable } from './find-terraform.js';
 import { InitNote } from './init-note.js';
 import { type LoggedEnd, type LoggedProcess, runLogged } from './logged-process.js';
 import {
@@ -91,7 +91,7 @@ export class Terraform {
   }
 
   /** Runs `work`. If Terraform asks for the skipped `init`, for example after a provider was removed, initialises and retries. */
-  async #initialised<Value>(work: () => Promise<Value>): Promise<Value> {
+  async #runInitialised<Value>(work: () => Promise<Value>): Promise<Value> {
     const again = this.#initialiseAgain;
     this.#initialiseAgain = undefined;
     try {
@@ -108,7 +108,7 @@ export class Terraform {
     await bindAccount(this.#settings.folder, this.#settings.account ?? null);
     // Runs without `-json`, which `terraform init -migrate-state` does not support.
     const args = ['-no-color', '-input=false', '-migrate-state', '-force-copy', ...this.#backend()];
-    await this.#runInit((cached) => this.#plainly('init', ['init', ...args, ...cached]));
+    await this.#runInit((cached) => this.#runPlain('init', ['init', ...args, ...cached]));
   }
 
   /** Runs `terraform init` with the provider cache. If it fails because Terraform is missing or too old, the error says so. */
@@ -118,7 +118,7 @@ export class Terraform {
       await initialiseWithCache({ ...this.#settings, env }, work);
     } catch (error) {
       if (!(error instanceof TerraformFailed)) throw error;
-      const unfit = await whyUnusable(this.#settings.binary, env);
+      const unfit = await explainUnusable(this.#settings.binary, env);
       throw unfit === null ? error : this.#failed(plain(unfit));
     }
     await recordVerifiedProviders(this.folder, env);
@@ -129,7 +129,7 @@ export class Terraform {
   async plan(options: { readonly destroy?: boolean } = {}): Promise<SavedPlan> {
     const destroy = options.destroy === true ? ['-destroy'] : [];
     const args = ['-input=false', `-out=${planFile}`, ...destroy];
-    const messages = await this.#initialised(() => this.#run('plan', args));
+    const messages = await this.#runInitialised(() => this.#run('plan', args));
     const changes = messages.flatMap((message) => (message.kind === 'planned' ? [message.change] : []));
     return {
       file: planFile,
@@ -155,7 +155,7 @@ export class Terraform {
   }
 
   async #showDifferences({ file }: SavedPlan): Promise<ReturnType<typeof differencesIn>> {
-    const lines = await this.#plainly('plan', ['show', '-json', '-no-color', file]);
+    const lines = await this.#runPlain('plan', ['show', '-json', '-no-color', file]);
     return differencesIn(lines.find((line) => line.startsWith('{')) ?? '{}');
   }
 
@@ -165,18 +165,18 @@ export class Terraform {
 
   /** Removes the lock of a holder that is known to be dead. */
   async unlock(lockId: string): Promise<void> {
-    await this.#plainly('record', ['force-unlock', '-force', '-no-color', lockId]);
+    await this.#runPlain('record', ['force-unlock', '-force', '-no-color', lockId]);
   }
 
   /** Keeps resources that Terraform would replace because their creation was interrupted. */
   async untaint(addresses: readonly string[]): Promise<void> {
     for (const address of addresses)
-      await this.#initialised(() => this.#plainly('record', ['untaint', '-no-color', address]));
+      await this.#runInitialised(() => this.#runPlain('record', ['untaint', '-no-color', address]));
   }
 
   /** Removes resources from Terraform's state without deleting them in AWS. */
   async forget(addresses: readonly string[]): Promise<void> {
-    if (addresses.length > 0) await this.#plainly('record', ['state', 'rm', '-no-color', ...addresses]);
+    if (addresses.length > 0) await this.#runPlain('record', ['state', 'rm', '-no-color', ...addresses]);
   }
 
   #backend(): readonly string[] {
@@ -184,7 +184,7 @@ export class Terraform {
   }
 
   /** Runs a command without streamed JSON and returns its output. Most write the state, so only the `stop` signal interrupts them. */
-  async #plainly(work: TerraformWork, args: readonly string[]): Promise<readonly string[]> {
+  async #runPlain(work: TerraformWork, args: readonly string[]): Promise<readonly string[]> {
     const lines: string[] = [];
     const onLine = (line: string): void => void lines.push(line);
     const failure = await this.#start(work, args, { signal: this.#settings.signals.stop, onLine });

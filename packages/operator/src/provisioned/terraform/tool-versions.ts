@@ -7,7 +7,7 @@ import { childEnvironment } from '../../program/child-environment.js';
 import { findTerraform } from './find-terraform.js';
 
 /** The programs that worked on a cluster, with their versions: Node.js, Terraform, and the providers Terraform used there. */
-export async function toolVersions({
+export async function readToolVersions({
   folder,
   cloud = {},
 }: {

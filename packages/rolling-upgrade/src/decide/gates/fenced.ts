@@ -1,5 +1,5 @@
 import { byInstance } from '../../model/index-of.js';
-import type { InstanceSeen, Observation } from '../../model/observation.js';
+import type { ObservedInstance, Observation } from '../../model/observation.js';
 import { holds, notYet, type Verdict } from '../../journal/verdict.js';
 import { oldInstances, type NodeSite } from '../site.js';
 
@@ -14,7 +14,7 @@ export function fenced(here: NodeSite): Verdict {
  * The node's old instances that may still write. One that is shutting down counts until it is terminated: its service may run for several
  * more seconds, and the EC2 state does not show what has been flushed to disk.
  */
-export function unfenced(here: NodeSite): readonly InstanceSeen[] {
+export function unfenced(here: NodeSite): readonly ObservedInstance[] {
   const { freshMs } = here.plan.settings;
   return oldInstances(here).filter(
     (one) => one.state !== 'stopped' && !isQuiesced(here.observation, one.id, freshMs),

@@ -1,6 +1,6 @@
 import { subjectOf } from '../../journal/progress.js';
 import { holds, notYet, reopen, type Verdict } from '../../journal/verdict.js';
-import type { VolumeSnapshotSeen } from '../../model/observation.js';
+import type { ObservedVolumeSnapshot } from '../../model/observation.js';
 import { rootProgress, rootVolume } from '../root-site.js';
 import { keyOf, type NodeSite } from '../site.js';
 
@@ -50,13 +50,13 @@ export function rootSnapshotFailed(here: NodeSite): boolean {
   return rootSnapshots(here).some((one) => one.id === id && one.state === 'error');
 }
 
-function rootSnapshots({ observation }: NodeSite): readonly VolumeSnapshotSeen[] {
+function rootSnapshots({ observation }: NodeSite): readonly ObservedVolumeSnapshot[] {
   return observation.cloud.roots?.snapshots ?? [];
 }
 
 interface Wanted {
   readonly id: string | null;
-  readonly seen: readonly VolumeSnapshotSeen[];
+  readonly seen: readonly ObservedVolumeSnapshot[];
   readonly step: 'snapshot-volume' | 'snapshot-root';
 }
 

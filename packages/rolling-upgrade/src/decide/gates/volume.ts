@@ -1,11 +1,11 @@
 import { byId } from '../../model/index-of.js';
-import type { VolumeSeen } from '../../model/observation.js';
+import type { ObservedVolume } from '../../model/observation.js';
 import { holds, no, notYet, reopen, type Verdict } from '../../journal/verdict.js';
 import { subjectOf } from '../../journal/progress.js';
 import { keyOf, type NodeSite, othersOf } from '../site.js';
 
 /** The last observed state of the node's data volume. */
-export function volumeOf({ observation, node }: NodeSite): VolumeSeen | undefined {
+export function volumeOf({ observation, node }: NodeSite): ObservedVolume | undefined {
   return byId(observation.cloud.volumes).get(node.volume);
 }
 

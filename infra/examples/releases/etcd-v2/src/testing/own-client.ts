@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { etcdMember } from '@moult/etcd-probe/internal';
+import { connectToEtcd } from '@moult/etcd-probe/internal';
 import type { Laboratory } from '@moult/laboratory';
 import type { ObservedCluster } from '@moult/operator/internal';
 
-type Member = Awaited<ReturnType<typeof etcdMember>>;
+type Member = Awaited<ReturnType<typeof connectToEtcd>>;
 
 /** Interval between writes (ms). */
 const paceMs = 200;
@@ -33,7 +33,7 @@ export class OwnClient {
   async lost(): Promise<readonly string[]> {
     await using opened: ObservedCluster = await this.#lab.openForObservation();
     const perNode = opened.reach.nodes.map(async (node) => {
-      const { entries } = await (await etcdMember(opened.reach, node)).readPrefix('own/', 'serializable');
+      const { entries } = await (await connectToEtcd(opened.reach, node)).readPrefix('own/', 'serializable');
       const found = new Map(entries.map(({ key, value }) => [key, Buffer.from(value).toString('utf8')]));
       return [...this.acknowledged].flatMap(([key, value]) =>
         found.get(key) === value ? [] : [`${key} on ${node}`],
@@ -65,6 +65,6 @@ export class OwnClient {
   async #connected(turn: number, work: (member: Member) => Promise<void>): Promise<void> {
     await using opened: ObservedCluster = await this.#lab.openForObservation();
     const { nodes } = opened.reach;
-    await work(await etcdMember(opened.reach, nodes[turn % nodes.length] ?? ''));
+    await work(await connectToEtcd(opened.reach, nodes[turn % nodes.length] ?? ''));
   }
 }

@@ -1,4 +1,4 @@
-import type { NodeSeen } from '@moult/report/internal';
+import type { ObservedNode } from '@moult/report/internal';
 import {
   type KnownRoot,
   type NodeSpec,
@@ -8,17 +8,17 @@ import {
 } from '@moult/rolling-upgrade/internal';
 
 /** Observed nodes by name. A missing node was not observed. */
-export type NodesSeen = ReadonlyMap<string, NodeSeen>;
+export type ObservedNodes = ReadonlyMap<string, ObservedNode>;
 
 /**
  * Extracts each node's instance, data volume, service address and version from an observation, even if the instance holds another node's
  * volume or address. Observations lack member ids, so `nodeId` is null. Pure.
  */
-export function nodesSeen(nodes: readonly NodeSpec[], seen: Observation): NodesSeen {
-  return new Map(nodes.map((node) => [node.name, nodeSeen(node, nodes, seen)]));
+export function extractNodes(nodes: readonly NodeSpec[], seen: Observation): ObservedNodes {
+  return new Map(nodes.map((node) => [node.name, extractNode(node, nodes, seen)]));
 }
 
-function nodeSeen(node: NodeSpec, nodes: readonly NodeSpec[], seen: Observation): NodeSeen {
+function extractNode(node: NodeSpec, nodes: readonly NodeSpec[], seen: Observation): ObservedNode {
   const running = seen.cloud.instances.filter(
     ({ node: of, state }) => of === node.name && state === 'running',
   );
@@ -43,7 +43,7 @@ function nodeSeen(node: NodeSpec, nodes: readonly NodeSpec[], seen: Observation)
 }
 
 /** The image that each node runs; null if it is unknown. `roots` overrides EC2 for root volumes that Moult has replaced. Pure. */
-export function imagesSeen(
+export function extractImages(
   nodes: readonly NodeSpec[],
   seen: Observation,
   roots: readonly KnownRoot[] = [],
@@ -64,7 +64,7 @@ function ownFirst(own: string, there: readonly string[]): string | null {
 }
 
 /** The nodes' previous state according to the plan, for a run that another process began and that has no earlier observation. Pure. */
-export function nodesPlanned({ nodes, moves }: Plan): NodesSeen {
+export function nodesPlanned({ nodes, moves }: Plan): ObservedNodes {
   return new Map(
     nodes.map(({ name, volume, address }) => {
       const instance = moves.find(({ node }) => node === name)?.from ?? null;

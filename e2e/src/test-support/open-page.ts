@@ -6,7 +6,7 @@ const named = process.env['MOULT_CHROMIUM'] ?? '';
 const executablePath = named === '' ? '/usr/bin/chromium' : named;
 
 /** A page in its own browser, with its errors and requests. */
-interface Looked extends AsyncDisposable {
+interface OpenPage extends AsyncDisposable {
   readonly page: Page;
   /** Errors and warnings of the console, and errors of the page. */
   readonly errors: readonly string[];
@@ -15,7 +15,7 @@ interface Looked extends AsyncDisposable {
 }
 
 /** Opens a page from disk without network access, as the recipient of a report would. */
-export async function lookAt(file: string): Promise<Looked> {
+export async function openPage(file: string): Promise<OpenPage> {
   const browser = await chromium.launch({ executablePath, args: ['--no-sandbox'], timeout: 30_000 });
   const page = await browser.newPage({ viewport: { width: 1280, height: 1024 } });
   const [errors, requests]: [string[], string[]] = [[], []];

@@ -1,4 +1,4 @@
-import type { ClusterSeen, MemberFacts } from '../gather/seen.js';
+import type { ClusterObservation, MemberFacts } from '../gather/observation.js';
 
 const members = [1, 2, 3].map((number) => ({
   id: String(number),
@@ -32,9 +32,9 @@ function facts(number: number): MemberFacts {
 }
 
 /** An observation of three healthy members. `change` modifies a member's facts, or returns null to make it unreachable. */
-export function seenWith(
+export function buildObservation(
   change: (facts: MemberFacts, name: string) => MemberFacts | null = (same) => same,
-): ClusterSeen {
+): ClusterObservation {
   return {
     at: 1_000,
     members: members.map(({ name }, index) => {

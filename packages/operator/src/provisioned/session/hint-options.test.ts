@@ -1,13 +1,17 @@
 import { expect, test } from 'vitest';
 import { commandHints } from '../../render/command-hints.js';
 import { CommandFailed } from '@moult/service';
-import { typedOptions } from './typed-options.js';
+import { selectHintOptions } from './hint-options.js';
 import { withNext } from '../../account/with-next.js';
 
 const because = '--because "…"';
 
 test('a printed command targets the same cluster as the current one', () => {
-  const said = typedOptions({ args: [], environment: { ENV: 'prod', AWS_REGION: 'eu-west-1' }, options: {} });
+  const said = selectHintOptions({
+    args: [],
+    environment: { ENV: 'prod', AWS_REGION: 'eu-west-1' },
+    options: {},
+  });
   expect(commandHints('infra-v2', 'upgrade', 'nx', said).other('resume', because)).toBe(
     'ENV=prod npx nx run infra-v2:resume -- --because "…"',
   );
@@ -21,7 +25,7 @@ test('a printed command targets the same cluster as the current one', () => {
 
 test('a flag overrides the variable and is repeated as a flag; cluster properties are not repeated', () => {
   const options = { environment: 'test', region: 'eu-west-1', instanceType: 'm7i.large', yes: true };
-  const said = typedOptions({ args: ['--environment', 'test'], environment: { ENV: 'prod' }, options });
+  const said = selectHintOptions({ args: ['--environment', 'test'], environment: { ENV: 'prod' }, options });
   expect(commandHints('infra-v2', 'plan', 'nx', said).other('status')).toBe(
     'npx nx run infra-v2:status -- --environment test --region eu-west-1',
   );
@@ -29,25 +33,34 @@ test('a flag overrides the variable and is repeated as a flag; cluster propertie
 
 test('the repeated command is the original one, quoted for the shell', () => {
   const args = ['--settings', '{"bakeMs": 1}', '--because', "it's time"];
-  const typed = commandHints('infra-v2', 'abort', 'nx', typedOptions({ args, environment: {}, options: {} }));
-  expect(typed.again).toBe(
+  const hints = commandHints(
+    'infra-v2',
+    'abort',
+    'nx',
+    selectHintOptions({ args, environment: {}, options: {} }),
+  );
+  expect(hints.again).toBe(
     `npx nx run infra-v2:abort -- --settings '{"bakeMs": 1}' --because 'it'\\''s time'`,
   );
 });
 
 test("a command for a throwaway environment targets it instead of the user's environment", () => {
-  const said = typedOptions({ args: [], environment: { ENV: 'prod' }, options: { region: 'eu-west-1' } });
-  const typed = commandHints('infra-v2', 'test-create', 'nx', said).within('test-1', {
+  const said = selectHintOptions({
+    args: [],
+    environment: { ENV: 'prod' },
+    options: { region: 'eu-west-1' },
+  });
+  const hints = commandHints('infra-v2', 'test-create', 'nx', said).within('test-1', {
     '--key-pair': 'test-1',
   });
-  expect(typed.other('destroy', '--yes')).toBe(
+  expect(hints.other('destroy', '--yes')).toBe(
     'ENV=test-1 npx nx run infra-v2:destroy -- --region eu-west-1 --key-pair test-1 --yes',
   );
 });
 
 test('an interruption exits with 130 and names the command that resumes', () => {
-  const typed = commandHints('infra-v2', 'create', 'nx', { variables: { ENV: 'prod' }, flags: {}, args: [] });
-  const error = withNext(new DOMException('interrupted', 'AbortError'), typed);
+  const hints = commandHints('infra-v2', 'create', 'nx', { variables: { ENV: 'prod' }, flags: {}, args: [] });
+  const error = withNext(new DOMException('interrupted', 'AbortError'), hints);
   expect(error).toBeInstanceOf(CommandFailed);
   expect(error).toMatchObject({ exitCode: 130, next: 'ENV=prod npx nx run infra-v2:create' });
 });
@@ -57,10 +70,10 @@ test.each([
   ['infra/run', 'ENV=prod infra/run v1 create', 'infra/run v2 image build consul/v1'],
 ])('hints use the launcher %s', (starter, create, build) => {
   const said = { variables: { ENV: 'prod' }, flags: {}, args: [], scope: '@moult/', starter };
-  const typed = commandHints('infra-v2', 'upgrade', 'bin', said);
-  expect(typed.by('infra-v1', 'create')).toBe(create);
-  expect(typed.within('prod').by('infra-v1', 'create')).toBe(create);
-  expect(typed.build?.({ name: 'consul', version: 'v1' })).toBe(build);
+  const hints = commandHints('infra-v2', 'upgrade', 'bin', said);
+  expect(hints.by('infra-v1', 'create')).toBe(create);
+  expect(hints.within('prod').by('infra-v1', 'create')).toBe(create);
+  expect(hints.build?.({ name: 'consul', version: 'v1' })).toBe(build);
 });
 
 test('the build hint is an Nx target in a checkout, and otherwise the package with its definition', () => {

@@ -5,7 +5,7 @@ import { EtcdRefused } from './refusal.js';
  * A login that stays anonymous until a member requires authentication, so that one client works before and after it is enabled. `find`
  * supplies the credentials when they are first needed, or null if there are none.
  */
-export function loginWhenAsked(find: () => Promise<Credentials | null>): Login {
+export function createLazyLogin(find: () => Promise<Credentials | null>): Login {
   let login: Login | null = null;
   let finding: Promise<Login | null> | undefined;
   const made = async (): Promise<Login | null> => {

@@ -20,7 +20,7 @@ const locationKeys: readonly (keyof Config)[] = [
  * Returns the flags and variables that a suggested command must repeat to reach the same cluster. The variables for the environment and the
  * cluster are included, because the user may have set them for one command only. Pure.
  */
-export function typedOptions({
+export function selectHintOptions({
   args,
   environment,
   options,

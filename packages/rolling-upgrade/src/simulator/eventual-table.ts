@@ -1,7 +1,7 @@
 import type { Prng } from './prng.js';
 
 /** An eventually consistent table, like a cloud API's listing. A write is visible after `staleMs` at the latest. */
-export class SeenTable<Row> {
+export class EventualTable<Row> {
   readonly #past = new Map<string, { readonly at: number; readonly row: Row | null }[]>();
   readonly #staleMs: number;
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { type FakeAnswer, fakeMember, type FakeMember } from '../test-support/fake-member.js';
-import { loginWhenAsked } from './login-when-asked.js';
+import { createLazyLogin } from './lazy-login.js';
 
 /** A fake member whose authentication can be enabled and disabled at run time. */
 class Switched {
@@ -27,7 +27,7 @@ const root = { name: 'root', password: 'x' };
 test('clients log in only once a member requires it, share one login, and stop when authentication is disabled', async () => {
   const member = new Switched();
   let asked = 0;
-  const login = loginWhenAsked(() => {
+  const login = createLazyLogin(() => {
     asked += 1;
     return Promise.resolve(root);
   });
@@ -48,7 +48,7 @@ test('clients log in only once a member requires it, share one login, and stop w
 test('without credentials, the member’s refusal is passed on', async () => {
   const member = new Switched();
   member.isOn = true;
-  const client = member.fake.client({ login: loginWhenAsked(() => Promise.resolve(null)) });
+  const client = member.fake.client({ login: createLazyLogin(() => Promise.resolve(null)) });
   await expect(client.readKey('a', 'serializable')).rejects.toThrow('user name is empty');
   expect(client.asks).toBeUndefined();
 });

@@ -3,7 +3,7 @@ import type { Situation } from '../decide/site.js';
 import type { RunEvent } from './events.js';
 
 /** Builds the event for an observation, with the operator's requests that the run is following. */
-export function buildLookedEvent(situation: Situation): RunEvent {
+export function buildObservationEvent(situation: Situation): RunEvent {
   const { plan, progress, observation } = situation;
   const { memberMs } = progress;
   const abort = findAbortWait(situation);

@@ -2,8 +2,8 @@ import { answersOf, type Observer } from '@moult/member-probe';
 import { memberAnswer, type QueryLimits } from '@moult/member-probe/internal';
 import type { EtcdClient } from '../client/client.js';
 import type { KeysRead } from '../client/kv.js';
-import { memberFacts, withHash } from '../gather/gather.js';
-import type { HashSeen, MemberFacts } from '../gather/seen.js';
+import { readMemberFacts, withHash } from '../gather/gather.js';
+import type { ObservedHash, MemberFacts } from '../gather/observation.js';
 import type { EtcdctlAccess } from '../health/etcdctl.js';
 import { findCorruptMember } from '../health/hashes.js';
 import { judge } from '../health/judge.js';
@@ -29,7 +29,7 @@ export function etcdObserver(
     deadlineMs: Math.floor(deadlineMs * 0.8),
   });
   return {
-    status: (client, limits) => memberFacts(client, shorten(limits)),
+    status: (client, limits) => readMemberFacts(client, shorten(limits)),
     nameOf: ownName,
     readSentinels: (client, limits) => client.readPrefix(context.prefix, 'serializable', shorten(limits)),
     assess: async ({ at, members }) => {
@@ -39,8 +39,8 @@ export function etcdObserver(
       const leader = leading?.client ?? null;
       const clients = members.map(({ client }) => client);
       const [cluster, facts, hashes] = await Promise.all([
-        clusterSentinels(context, leader),
-        factsOf(context, leader),
+        readClusterSentinels(context, leader),
+        readVersionFacts(context, leader),
         turns.next(clients, members),
       ]);
       const seen = { at, members: members.map((report, index) => withHash(report, hashes[index])) };
@@ -72,7 +72,7 @@ export function etcdObserver(
 }
 
 /** The inputs of the version rules: whether authentication is enabled, and the cluster version. */
-async function factsOf(
+async function readVersionFacts(
   context: DriverContext,
   leader: EtcdClient | null,
 ): Promise<Readonly<Record<string, string>> | null> {
@@ -87,7 +87,10 @@ async function factsOf(
 }
 
 /** Reads the cluster's sentinels (the marker keys that prove a member kept its data) with a quorum read. Null if the read fails. */
-async function clusterSentinels(context: DriverContext, leader: EtcdClient | null): Promise<KeysRead | null> {
+async function readClusterSentinels(
+  context: DriverContext,
+  leader: EtcdClient | null,
+): Promise<KeysRead | null> {
   if (leader === null) return null;
   const options = { deadlineMs: context.questionMs };
   return leader.readPrefix(context.prefix, 'linearizable', options).catch(() => null);
@@ -97,7 +100,7 @@ async function clusterSentinels(context: DriverContext, leader: EtcdClient | nul
  * The digest by which members' data is compared. If the hash is unknown, the digest includes the node's name, so that it never matches
  * another member's.
  */
-function digestOf(node: string, hash: HashSeen | undefined): string {
+function digestOf(node: string, hash: ObservedHash | undefined): string {
   if (hash?.kind !== 'read') return `${hash?.kind ?? 'unread'} on ${node}`;
   return `${hash.hash.toString(16).padStart(8, '0')} at ${String(hash.revision)}, compacted to ${String(hash.compactRevision)}`;
 }

@@ -12,17 +12,17 @@ export interface MemberFacts {
   readonly health: HealthPage;
   /** Whether the member can read its own data, with or without a quorum. */
   readonly live: Live | 'unread';
-  readonly hash: HashSeen;
+  readonly hash: ObservedHash;
 }
 
 /** One member's response, or the reason why it was unreachable. */
 export type MemberReport = Report<MemberFacts>;
 
 /** The hash of a member's data at the common revision, or the reason why it is unknown. */
-export type HashSeen = HashKv | { readonly kind: 'unread'; readonly because: string };
+export type ObservedHash = HashKv | { readonly kind: 'unread'; readonly because: string };
 
 /** One observation of a cluster. */
-export interface ClusterSeen {
+export interface ClusterObservation {
   /** The start of the observation; no report is older. */
   readonly at: number;
   readonly members: readonly MemberReport[];

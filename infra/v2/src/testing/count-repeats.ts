@@ -7,7 +7,7 @@ import { GetObjectCommand, ListObjectsV2Command, S3Client } from '@aws-sdk/clien
 import { SshPool } from '@moult/aws';
 
 /** How often a command repeated the same connection or read. The counts do not depend on the host's speed. */
-export interface Looks {
+export interface RepeatCounts {
   /** The most SSH sessions to one member, excluding reconnections after a failure. */
   sessions: number;
   /** The number of reads of the S3 object that points to the cluster's current run. */
@@ -18,7 +18,7 @@ export interface Looks {
   state: number;
 }
 
-const looks: Looks = { sessions: 0, pointer: 0, journal: 0, state: 0 };
+const counts: RepeatCounts = { sessions: 0, pointer: 0, journal: 0, state: 0 };
 
 type Method = (this: object, ...args: unknown[]) => Promise<unknown>;
 
@@ -30,7 +30,7 @@ sshPool.open = function (...args) {
   const [instance] = args;
   const known = openers.get(instance) ?? new Set();
   openers.set(instance, known.add(this));
-  looks.sessions = Math.max(looks.sessions, known.size);
+  counts.sessions = Math.max(counts.sessions, known.size);
   return open.apply(this, args);
 };
 
@@ -40,14 +40,14 @@ client.send = function (...args) {
   const [command] = args;
   if (command instanceof GetObjectCommand) {
     const { Key = '' } = command.input;
-    if (Key.endsWith('/current.json')) looks.pointer += 1;
-    if (/^terraform\/[^/]+\/[^/.]+$/.test(Key)) looks.state += 1;
+    if (Key.endsWith('/current.json')) counts.pointer += 1;
+    if (/^terraform\/[^/]+\/[^/.]+$/.test(Key)) counts.state += 1;
   }
   if (command instanceof ListObjectsV2Command) {
     const { Prefix = '', StartAfter } = command.input;
-    if (/\/journal\/[^/]+\/$/.test(Prefix) && StartAfter === Prefix) looks.journal += 1;
+    if (/\/journal\/[^/]+\/$/.test(Prefix) && StartAfter === Prefix) counts.journal += 1;
   }
   return send.apply(this, args);
 };
 
-process.on('exit', () => writeFileSync(process.env['MOULT_TEST_LOOKS'] ?? '', JSON.stringify(looks)));
+process.on('exit', () => writeFileSync(process.env['MOULT_TEST_LOOKS'] ?? '', JSON.stringify(counts)));

@@ -1,12 +1,12 @@
 import { answersOf, type Observer, sentinelState } from '@moult/member-probe';
 import { linkedSignal, memberAnswer, type QueriedMember } from '@moult/member-probe/internal';
 import type { MemberAnswer } from '@moult/rolling-upgrade';
-import type { MemberSeen, ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedMember, ObservedService } from '@moult/rolling-upgrade/internal';
 import type { PostgresClient } from '../client/client.js';
 import type { KeyValue } from '../client/keys.js';
 import { askAgain } from '../gather/ask-again.js';
-import { memberFacts } from '../gather/gather.js';
-import type { ClusterSeen, MemberFacts, MemberReport } from '../gather/seen.js';
+import { readMemberFacts } from '../gather/gather.js';
+import type { ClusterObservation, MemberFacts, MemberReport } from '../gather/observation.js';
 import { guardIn, retentionOf } from '../guard/guard.js';
 import { consensusOf } from '../health/consensus.js';
 import { judge, mayLead } from '../health/judge.js';
@@ -32,7 +32,7 @@ export function postgresObserver(
   const origin = context.adopted === true ? 'adopted' : 'created';
   return {
     status: async (client, limits) => {
-      const facts = await memberFacts(client, { ...limits, order: 'no' });
+      const facts = await readMemberFacts(client, { ...limits, order: 'no' });
       const hasSlots = (facts.database.logicalSlots ?? []).length > 0;
       const slots = hasSlots ? await client.logicalSlots?.(limits) : undefined;
       return slots === undefined ? facts : { ...facts, slots };
@@ -88,7 +88,7 @@ export function postgresObserver(
 }
 
 /** The previous major version, if a member still has its data files. After a rollback, the others copy them. */
-function keptBy(seen: ClusterSeen): Pick<ServiceSeen, 'facts'> {
+function keptBy(seen: ClusterObservation): Pick<ObservedService, 'facts'> {
   const [kept] = answersOf(seen).flatMap(({ database }) => database.kept ?? []);
   return kept === undefined ? {} : { facts: { kept: String(kept) } };
 }
@@ -96,9 +96,9 @@ function keptBy(seen: ClusterSeen): Pick<ServiceSeen, 'facts'> {
 /** The progress of the unfinished index checks. */
 async function measureChecks(
   members: readonly Queried[],
-  seen: ClusterSeen,
+  seen: ClusterObservation,
   orders: OrderChecks,
-): Promise<Pick<ServiceSeen, 'work'>> {
+): Promise<Pick<ObservedService, 'work'>> {
   const checking = answersOf(seen).filter(({ order = [] }) => order.some(({ kind }) => kind === 'unread'));
   const work = members.flatMap(({ label, client }) =>
     client !== null && checking.some(({ patroni }) => patroni.name === label)
@@ -171,7 +171,7 @@ function digestOf({ database: { system, timeline, history } }: MemberFacts, node
 }
 
 /** Merges the health of PostgreSQL (`own`) with that of the etcd cluster that holds Patroni's leader lock (`votes`). */
-export function withVotes(own: ServiceSeen, votes: ServiceSeen): ServiceSeen {
+export function withVotes(own: ObservedService, votes: ObservedService): ObservedService {
   return {
     ...own,
     members: own.members.map((member, index) => withVote(member, votes.members[index])),
@@ -181,7 +181,7 @@ export function withVotes(own: ServiceSeen, votes: ServiceSeen): ServiceSeen {
 }
 
 /** Merges a node's etcd member into its report. The node is healthy only if both members are, and unreachable if either is. */
-function withVote(own: MemberSeen, vote: MemberSeen | undefined): MemberSeen {
+function withVote(own: ObservedMember, vote: ObservedMember | undefined): ObservedMember {
   if (own.answer.kind === 'silent' || vote === undefined) return own;
   if (vote.answer.kind === 'silent')
     return { ...own, answer: { ...vote.answer, because: `its vote: ${vote.answer.because}` } };

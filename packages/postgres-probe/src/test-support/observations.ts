@@ -1,4 +1,4 @@
-import type { ClusterSeen, MemberFacts } from '../gather/seen.js';
+import type { ClusterObservation, MemberFacts } from '../gather/observation.js';
 
 const names = ['pg-1', 'pg-2', 'pg-3'] as const;
 
@@ -44,9 +44,9 @@ export function factsOf(name: string): MemberFacts {
 }
 
 /** An observation of three healthy members. `change` modifies a member's facts, or returns null to make it unreachable. */
-export function seenWith(
+export function buildObservation(
   change: (facts: MemberFacts, name: string) => MemberFacts | null = (same) => same,
-): ClusterSeen {
+): ClusterObservation {
   return {
     at: 1_000,
     members: names.map((name) => ({

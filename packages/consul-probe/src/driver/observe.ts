@@ -1,10 +1,10 @@
 import { answersOf, type Observer } from '@moult/member-probe';
 import { memberAnswer } from '@moult/member-probe/internal';
-import type { AgentSeen, ServiceSeen } from '@moult/rolling-upgrade/internal';
+import type { ObservedAgent, ObservedService } from '@moult/rolling-upgrade/internal';
 import type { ConsulClient } from '../client/client.js';
 import type { KeyValue } from '../client/kv.js';
-import { leaderAmong, memberFacts } from '../gather/gather.js';
-import type { MemberFacts, MembersSeen } from '../gather/seen.js';
+import { leaderAmong, readMemberFacts } from '../gather/gather.js';
+import type { MemberFacts, ObservedMembers } from '../gather/observation.js';
 import { type GuardFound, readGuard } from '../guard/guard.js';
 import { judgeMembers } from '../health/judge.js';
 import { classifyReasons } from '../health/reason.js';
@@ -19,15 +19,15 @@ export function consulObserver(
   context: DriverContext,
 ): Observer<ConsulClient, MemberFacts, readonly KeyValue[]> {
   return {
-    status: memberFacts,
+    status: readMemberFacts,
     nameOf: ({ self }) => self.node,
     readSentinels: async (client, limits) =>
       (await client.readPrefix(context.prefix, 'stale', limits)).entries,
     assess: async (seen) => {
       const leader = leaderAmong(seen.members)?.client ?? null;
       const [guard, cluster] = await Promise.all([
-        guardSeen(context, leader),
-        clusterSentinels(context, leader),
+        observeGuard(context, leader),
+        readClusterSentinels(context, leader),
       ]);
       const judged = judgeMembers(seen);
       return {
@@ -44,8 +44,8 @@ export function consulObserver(
                 classifyReasons(judged.members[index]?.reasons),
               ),
         guard: guard === null ? { kind: 'unread' } : { kind: guard.kind, settings: { ...guard.settings } },
-        ...settingsSeen(seen, judged.consensus.voters.length, guard),
-        ...agentsSeen(seen),
+        ...summarizeSettings(seen, judged.consensus.voters.length, guard),
+        ...summarizeAgents(seen),
       };
     },
   };
@@ -55,13 +55,13 @@ export function consulObserver(
  * Reads the autopilot settings that decide whether Consul removes an absent server (the removal guard). Null if there is no leader or it
  * does not respond.
  */
-async function guardSeen(context: DriverContext, leader: ConsulClient | null): Promise<GuardFound | null> {
+async function observeGuard(context: DriverContext, leader: ConsulClient | null): Promise<GuardFound | null> {
   if (leader === null) return null;
   return readGuard(leader, { deadlineMs: context.questionMs }).catch(() => null);
 }
 
 /** Reads the cluster's sentinels (the marker keys that prove a member kept its data) with a quorum read. Null if the read fails. */
-async function clusterSentinels(
+async function readClusterSentinels(
   context: DriverContext,
   leader: ConsulClient | null,
 ): Promise<readonly KeyValue[] | null> {
@@ -72,11 +72,11 @@ async function clusterSentinels(
 }
 
 /** The client agents according to the server that knows the most of them, because one that has just started is still learning them. */
-function agentsSeen(seen: MembersSeen): Pick<ServiceSeen, 'agents'> {
+function summarizeAgents(seen: ObservedMembers): Pick<ObservedService, 'agents'> {
   const [members] = answersOf(seen)
     .map(({ gossip }) => gossip.filter(({ role }) => role === 'client'))
     .toSorted((one, other) => other.length - one.length);
-  const agents = members?.map(({ name, status, version = null }): AgentSeen => {
+  const agents = members?.map(({ name, status, version = null }): ObservedAgent => {
     const state = status === 'alive' || status === 'failed' ? status : 'left';
     return { name, state, version };
   });
@@ -84,11 +84,11 @@ function agentsSeen(seen: MembersSeen): Pick<ServiceSeen, 'agents'> {
 }
 
 /** The servers' settings that affect an upgrade. Empty if no member responded. */
-function settingsSeen(
-  seen: MembersSeen,
+function summarizeSettings(
+  seen: ObservedMembers,
   voters: number,
   guard: GuardFound | null,
-): Pick<ServiceSeen, 'unsafe' | 'cautions' | 'electionTimeoutMs'> {
+): Pick<ObservedService, 'unsafe' | 'cautions' | 'electionTimeoutMs'> {
   const servers = answersOf(seen).map(({ self }) => self);
   if (servers.length === 0) return { unsafe: [] };
   const findings = lint({

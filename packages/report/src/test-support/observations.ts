@@ -1,7 +1,7 @@
 import type { NamedInterval } from '../build/intervals-of.js';
 import type { Stretch } from '../model/instants.js';
-import { leaderChanges, type QuorumSeen } from '../model/quorum.js';
-import type { TrafficBucket, TrafficGap, TrafficSeen } from '../model/traffic.js';
+import { leaderChanges, type ObservedQuorum } from '../model/quorum.js';
+import type { TrafficBucket, TrafficGap, ObservedTraffic } from '../model/traffic.js';
 
 /** The simulated service as it was at one tick. */
 export interface Tick {
@@ -34,8 +34,8 @@ export function quorumFrom(
   ticks: readonly Tick[],
   nodes: readonly string[],
   replacements: readonly (NamedInterval & { readonly node: string })[],
-): QuorumSeen {
-  const reigns = runs(ticks, ({ leader, term }) => ({ leader, term })).map(({ value, ...at }) => ({
+): ObservedQuorum {
+  const leaderTerms = runs(ticks, ({ leader, term }) => ({ leader, term })).map(({ value, ...at }) => ({
     ...at,
     ...value,
   }));
@@ -49,10 +49,10 @@ export function quorumFrom(
     everyMs: tickMs,
     samples: ticks.length * nodes.length,
     members: nodes.length,
-    reigns,
+    reigns: leaderTerms,
     voters,
     fewestVoters: voters.reduce((least, one) => (one.voters < least.voters ? one : least), first),
-    leaderChanges: leaderChanges(reigns, window),
+    leaderChanges: leaderChanges(leaderTerms, window),
     termIncrements: (ticks.at(-1)?.term ?? 0) - (ticks[0]?.term ?? 0),
     nodes: nodes.map((node) => {
       const out = runs(ticks, ({ up }) => up.includes(node)).filter(({ value }) => !value);
@@ -62,7 +62,7 @@ export function quorumFrom(
         outMs: out.reduce((sum, { from, to }) => sum + to - from, 0),
         out: out.map(({ from, to }) => ({ from, to })),
         termIncrements: during === undefined ? null : termAt(during.to) - termAt(during.from),
-        leaderChanges: during === undefined ? null : leaderChanges(reigns, during),
+        leaderChanges: during === undefined ? null : leaderChanges(leaderTerms, during),
       };
     }),
   };
@@ -72,7 +72,7 @@ export function quorumFrom(
 export function trafficFrom(
   ticks: readonly Tick[],
   { random, intervals }: { readonly random: () => number; readonly intervals: readonly NamedInterval[] },
-): TrafficSeen {
+): ObservedTraffic {
   const series = ticks.map((tick): TrafficBucket => {
     const p50 = 2.1 + random() + (tick.up.length < 3 ? 1.2 : 0);
     const failed = tick.leader === null ? 0 : random() < 0.02 ? 1 : 0;

@@ -1,5 +1,5 @@
 /** Fault injection for connections to members: a test can route a node to the wrong member, or make a member appear to lag. */
-export class Ways {
+export class FaultyRoutes {
   readonly #wrong = new Map<string, string>();
   readonly #behind = new Map<string, number>();
 

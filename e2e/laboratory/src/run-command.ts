@@ -7,7 +7,7 @@ import type { Moment } from './end-at.js';
 import { root } from './places.js';
 
 /** The exit code and output of a command. */
-export interface TypedEnd {
+export interface CommandEnd {
   /** The command's exit code; null if a signal killed it. */
   readonly code: number | null;
   readonly said: string;
@@ -38,11 +38,11 @@ export interface Interference {
 const endAt = join(import.meta.dirname, 'end-at.ts');
 
 /** Runs a command from its compiled package, as a user would. */
-export function typed(
+export function runCommand(
   [script, ...rest]: readonly [script: string, ...string[]],
   env: Readonly<Record<string, string>>,
   interference: Interference = {},
-): Promise<TypedEnd> {
+): Promise<CommandEnd> {
   const { endsAt } = interference;
   const tsx = pathToFileURL(createRequire(import.meta.url).resolve('tsx')).href;
   const loaded = endsAt === undefined ? [] : ['--import', tsx, '--import', endAt];
@@ -55,7 +55,7 @@ export function typed(
 }
 
 /** Runs a line unchanged in a shell, such as a command's `next:` hint. */
-export function pasted(line: string, env: Readonly<Record<string, string>>): Promise<TypedEnd> {
+export function runShellLine(line: string, env: Readonly<Record<string, string>>): Promise<CommandEnd> {
   return runToEnd(['sh', '-c', line], env, {});
 }
 
@@ -63,7 +63,7 @@ async function runToEnd(
   [program, ...args]: readonly [program: string, ...string[]],
   env: Readonly<Record<string, string | undefined>>,
   { onLine, killedAt, folder = root }: Omit<Interference, 'endsAt'>,
-): Promise<TypedEnd> {
+): Promise<CommandEnd> {
   const child = spawn(program, args, {
     cwd: folder,
     env: { ...process.env, ...env },

@@ -23,13 +23,13 @@ export type AutopilotReport =
   | { readonly kind: 'read'; readonly from: string; readonly at: number; readonly health: AutopilotHealth };
 
 /** The members' reports from one observation. */
-export interface MembersSeen {
+export interface ObservedMembers {
   /** The start of the observation; no report is older. */
   readonly at: number;
   readonly members: readonly MemberReport[];
 }
 
 /** One observation of a cluster: the members' reports and autopilot's. */
-export interface ClusterSeen extends MembersSeen {
+export interface ClusterObservation extends ObservedMembers {
   readonly autopilot: AutopilotReport;
 }

@@ -23,7 +23,7 @@ export interface MemberFacts {
 export type MemberReport = Report<MemberFacts>;
 
 /** One observation of a cluster. */
-export interface ClusterSeen {
+export interface ClusterObservation {
   /** The start of the observation; no report is older. */
   readonly at: number;
   readonly members: readonly MemberReport[];

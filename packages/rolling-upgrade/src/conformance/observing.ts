@@ -7,7 +7,7 @@ export const seeing: readonly Row[] = [
   {
     name: 'in a healthy cluster, every member is healthy and reports the same leader, voters and digest',
     check: async (subject) => {
-      const answers = await answersOf(subject);
+      const answers = await queryMembers(subject);
       const problems: string[] = [];
       for (const [node, answer] of answers) {
         if (answer === null || !answer.healthy) problems.push(`${node} is not reported as healthy`);
@@ -44,14 +44,14 @@ export const seeing: readonly Row[] = [
   {
     name: 'a stopped member is reported as unreachable whatever its peers say, and as a healthy voter after a restart',
     check: async (subject) => {
-      const [victim = ''] = await followersOf(subject);
-      const before = (await answersOf(subject)).get(victim);
+      const [victim = ''] = await listFollowers(subject);
+      const before = (await queryMembers(subject)).get(victim);
       await subject.stop(victim);
       await subject.wait(subject.settleMs);
-      const away = (await answersOf(subject)).get(victim);
+      const away = (await queryMembers(subject)).get(victim);
       await subject.start(victim);
       await waitForRecovery(subject);
-      const back = (await answersOf(subject)).get(victim);
+      const back = (await queryMembers(subject)).get(victim);
       const problems =
         away === null ? [] : [`${victim} was stopped, but is reported as ${JSON.stringify(away)}`];
       if (back?.healthy !== true || !back.voters.includes(victim))
@@ -75,19 +75,20 @@ function sameMember(
 }
 
 /** Each member's own status, or null if it is unreachable. */
-export async function answersOf(subject: Subject): Promise<ReadonlyMap<string, MemberAnswer | null>> {
+export async function queryMembers(subject: Subject): Promise<ReadonlyMap<string, MemberAnswer | null>> {
   const { members } = await subject.driver.look(subject.nodes);
   return new Map(members.map(({ node, answer }) => [node, answer.kind === 'silent' ? null : answer]));
 }
 
 /** The leader according to the first member that reports one. */
-export async function leaderOf(subject: Subject): Promise<string> {
-  for (const answer of (await answersOf(subject)).values()) if (answer?.leader != null) return answer.leader;
+export async function findLeader(subject: Subject): Promise<string> {
+  for (const answer of (await queryMembers(subject)).values())
+    if (answer?.leader != null) return answer.leader;
   return '';
 }
 
 /** All nodes except the leader. */
-export async function followersOf(subject: Subject): Promise<readonly string[]> {
-  const leader = await leaderOf(subject);
+export async function listFollowers(subject: Subject): Promise<readonly string[]> {
+  const leader = await findLeader(subject);
   return subject.nodes.filter((node) => node !== leader);
 }

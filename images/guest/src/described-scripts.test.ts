@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { RootFolder, runAsText } from './testing/root-folder.js';
-import { shellViolations } from './testing/shell-rules.js';
+import { shellViolations } from '../shell-rules/index.js';
 
 const recipe = join(import.meta.dirname, '../described');
 const programs = ['service.sh', 'prepare-node', 'run-script', 'finish-first-start'];

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { guestFiles, runAsProgram } from '../node/index.js';
-import { shellViolations } from './testing/shell-rules.js';
+import { shellViolations } from '../shell-rules/index.js';
 
 /** The folder of an image definition, against which relative paths are resolved. */
 const definition = join(import.meta.dirname, '../../etcd/v1');

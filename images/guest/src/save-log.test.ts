@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { shellViolations } from './testing/shell-rules.js';
+import { shellViolations } from '../shell-rules/index.js';
 
 const script = join(import.meta.dirname, '../cluster/save-log');
 const mib = 2 ** 20;

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { shellViolations } from './testing/shell-rules.js';
+import { shellViolations } from '../shell-rules/index.js';
 
 let folder: string;
 beforeAll(() => {

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { shellViolations } from './testing/shell-rules.js';
+import { shellViolations } from '../shell-rules/index.js';
 
 const scripts = join(import.meta.dirname, '../cluster');
 const targets = [

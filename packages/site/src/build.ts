@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join, relative } from 'node:path/posix';
+import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { Application, Converter, Models, type ProjectReflection } from 'typedoc';
-import { hideInternalExports, supportingGroup } from './hide-internal.js';
 import type { PublicPackage } from './packages.js';
 import { sectionOf, sections } from './sections.js';
 
@@ -21,10 +21,13 @@ export interface SiteOptions {
 /** Markdown files that get no entry in the manual's menu: the root README, which is the start page, test data and the packages' changelogs. */
 const excluded = /^README\.md$|(^|\/)testdata\/|\/CHANGELOG\.md$/;
 
-/** Builds the manual and the API reference with TypeDoc. Throws if a link is broken or a public name is not exported. */
+/** Builds the manual and the API reference with TypeDoc. Throws if a link is broken. */
 export async function buildSite({ root, site, files, packages }: SiteOptions): Promise<ProjectReflection> {
   const pages = files.filter((path) => path.endsWith('.md') && !excluded.test(path));
-  const application = await Application.bootstrap({
+  const application = await Application.bootstrapWithPlugins({
+    // Types that public signatures mention, but that no package exports, get pages below `<internal>`.
+    plugin: [fileURLToPath(import.meta.resolve('typedoc-plugin-missing-exports'))],
+    excludeExternals: true,
     name: 'Moult',
     readme: join(root, 'README.md'),
     projectDocuments: pages.map((path) => join(root, path)),
@@ -43,18 +46,17 @@ export async function buildSite({ root, site, files, packages }: SiteOptions): P
     // TypeDoc adds no heading, because each Markdown page starts with its own.
     headings: { readme: false, document: false },
     navigation: { includeGroups: true, includeFolders: false },
-    groupOrder: [...sections.map(([title]) => title), '*', supportingGroup],
+    groupOrder: [...sections.map(([title]) => title), '*'],
     sort: ['kind', 'alphabetical'],
     validation: { notExported: false, invalidLink: true, invalidPath: true, notDocumented: false },
   });
-  // The priority runs this before TypeDoc's own listeners, which must see only the remaining exports.
+  // The priority runs this before TypeDoc's own listeners, which must see the final names.
   application.converter.on(
     Converter.EVENT_RESOLVE_BEGIN,
     ({ project }) => {
       namePages(project, root);
       labelPlainBlocks(project);
       nameModules(project, packages);
-      hideInternalExports(project, new Map(packages.flatMap(({ publicNames }) => [...publicNames])));
     },
     1000,
   );

@@ -1,7 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path/posix';
 import { z } from 'zod';
-import { parsePublicNames, type PublicNames } from './public-names.js';
 
 const manifestSchema = z.object({
   name: z.string(),
@@ -17,10 +16,8 @@ export interface PublicPackage {
   readonly description: string;
   /** Path of its folder in the repository. */
   readonly folder: string;
-  /** Its import paths, each with its source file. */
+  /** Its public import paths, each with its source file. */
   readonly imports: readonly { readonly name: string; readonly file: string }[];
-  /** The public names that its README declares, by import path. */
-  readonly publicNames: ReadonlyMap<string, PublicNames>;
 }
 
 /** Reads the manifests of all public packages (Nx tag `public`) among the repository's files. */
@@ -33,12 +30,12 @@ export async function readPublicPackages(root: string, files: readonly string[])
     if (!manifest.success) return [];
     const { name, description, exports } = manifest.data;
     const folder = dirname(path);
-    const imports = Object.entries(exports).flatMap(([way, condition]) => {
+    const imports = Object.entries(exports).flatMap(([subpath, condition]) => {
       const source = sourceSchema.safeParse(condition).data?.['@moult/source'];
-      return source === undefined ? [] : [{ name: join(name, way), file: join(folder, source) }];
+      if (source === undefined || subpath.startsWith('./internal')) return [];
+      return [{ name: join(name, subpath), file: join(folder, source) }];
     });
-    const publicNames = parsePublicNames(await readFile(join(root, folder, 'README.md'), 'utf8'));
-    return [{ name, description, folder, imports, publicNames }];
+    return [{ name, description, folder, imports }];
   });
   return (await Promise.all(read)).flat();
 }

@@ -6,9 +6,7 @@ import { chromium } from 'playwright-core';
 import type { ProjectReflection } from 'typedoc';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { buildSite, listRepositoryFiles } from './build.js';
-import { supportingGroup } from './hide-internal.js';
 import { readPublicPackages } from './packages.js';
-import { isPublic } from './public-names.js';
 
 const root = join(import.meta.dirname, '../../..');
 const folder = await mkdtemp(join(tmpdir(), 'moult-site-'));
@@ -42,16 +40,10 @@ test('the manual builds, and its menu and search work from disk', async () => {
   expect(await page.locator('h1').textContent()).toContain('@moult/history-checker');
 });
 
-test('the reference presents exactly the declared names as public', () => {
-  const declared = new Map(packages.flatMap(({ publicNames }) => [...publicNames]));
-  const shown = (project.children ?? []).flatMap(({ name: path, groups = [] }) =>
-    groups
-      .filter(({ title }) => title !== supportingGroup)
-      .flatMap(({ children }) => children.map(({ name }) => ({ path, name }))),
-  );
-  expect(shown.filter(({ path, name }) => !isPublic(declared.get(path), name))).toEqual([]);
-  for (const [path, { kind, names }] of declared)
-    if (kind === 'only') for (const name of names) expect(shown).toContainEqual({ path, name });
+test('the reference has the public import paths, and no internal one', () => {
+  const modules = project.children?.map(({ name }) => name);
+  expect(modules).toEqual(expect.arrayContaining(['@moult/aws', '@moult/rolling-upgrade/simulator']));
+  expect(modules?.filter((name) => !name.startsWith('@moult/') || name.includes('internal'))).toEqual([]);
 });
 
 test('the methods of Cluster are documented in @moult/moult', () => {

@@ -37,7 +37,7 @@ const installMs = 600_000;
  */
 export async function checkOut(root: string, commit: string): Promise<Checkout> {
   const folder = join(root, '.moult/released', commit);
-  if (!existsSync(folder)) await extract(root, commit, folder);
+  if (!existsSync(folder)) await extractCommit(root, commit, folder);
   // This file exists only if npm installed the dependencies, not if they are linked.
   if (!existsSync(join(folder, 'node_modules/.package-lock.json'))) {
     const [released, today] = await Promise.all([lockOf(folder), lockOf(root)]);
@@ -45,7 +45,7 @@ export async function checkOut(root: string, commit: string): Promise<Checkout> 
     else {
       // Extract the commit again, to remove any links that were created while this checkout had the same dependency versions.
       await rm(folder, { recursive: true });
-      await extract(root, commit, folder);
+      await extractCommit(root, commit, folder);
       await install(folder);
     }
   }
@@ -55,7 +55,8 @@ export async function checkOut(root: string, commit: string): Promise<Checkout> 
   return { folder, program };
 }
 
-async function extract(root: string, commit: string, folder: string): Promise<void> {
+/** Writes the files of a commit into a new folder. Rejects with the next step if the clone does not contain the commit. */
+export async function extractCommit(root: string, commit: string, folder: string): Promise<void> {
   const found = await execa('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: root, reject: false });
   if (found.exitCode !== 0) {
     throw new Error(

@@ -7,6 +7,7 @@ import { links } from './links.js';
 import { manifests } from './manifests.js';
 import { oneMechanism } from './one-mechanism.js';
 import { places } from './places.js';
+import { publicExports } from './public-exports.js';
 import { rootCommands } from './root-commands.js';
 import type { SourceFile } from './rule.js';
 import { serviceFolders } from './service-folders.js';
@@ -24,6 +25,7 @@ const rules = [
   links,
   evidence,
   manifests,
+  publicExports,
   folderCircles,
   serviceNames,
   oneMechanism,

@@ -17,7 +17,7 @@ export const withoutMachines: readonly string[] = [
   'e2e/src/own-cluster/permission-audit.',
   'e2e/src/own-cluster/workflow-steps.',
   'e2e/src/publishers/',
-  'tools/src/released/signatures.',
+  'tools/src/released/documented-names.',
   'packages/moult/',
   'packages/site/',
   'packages/report/',

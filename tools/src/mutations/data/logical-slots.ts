@@ -155,7 +155,7 @@ export const logicalSlotInvariants: readonly DataInvariant[] = [
         'given : given',
         'keeps its successor',
       ),
-      inObserver('driver/look')(
+      inObserver('driver/observe')(
         'an observation has the slots at risk',
         '...slots, cautions:',
         'cautions:',

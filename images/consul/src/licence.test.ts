@@ -11,7 +11,7 @@ const root = join(import.meta.dirname, '..');
 function fetched(version: string, named: string): string {
   const folder = mkdtempSync(join(tmpdir(), 'licence-'));
   try {
-    cpSync(join(root, 'recipe/files/lib/service.sh'), join(folder, 'service-1.sh'));
+    cpSync(join(root, 'recipe/files/lib/service-1.sh'), join(folder, 'service-1.sh'));
     writeFileSync(join(folder, 'consul-version'), `${version}\n`);
     writeFileSync(join(folder, 'secrets'), '#!/bin/sh\nshift 2; echo "$*"\n', { mode: 0o755 });
     const told = `setting() { echo '${named}'; }; imds_absent=3; imds_known() { echo server; }\n`;

@@ -8,9 +8,9 @@ import { expect, test } from 'vitest';
  * differ. Until that version is published, update its digest here.
  */
 const released: Readonly<Record<string, string>> = {
-  v1: '8d11302478f6c6f3b11273b15a57bec2721d9f167b503e88563ca5b219ef9e34',
-  v2: '890ba388a90b99f9efe4c128ec9a7d9a3f55b7d7a4b7d3ad2fdcd4abc3056125',
-  v3: '194d0b9310983bfe3e38e3962a6738ea45fa833ac7381f1217282f0a36633302',
+  v1: '0fdc880cff39d43b0afba6caa1e9a8bc211f3d4ce24fe338b657f5e94d5aa93b',
+  v2: 'f9cdd1f9d6f71d3886567a8cd7fed3365bf12717fb683ad69f659a3e0203b48a',
+  v3: 'b453c22362a39f6380a15bba61cf417a1ae65ae4980b4c46791c03856d4a580a',
 };
 
 test.each(Object.entries(released))('consul %s has its pinned digest', async (version, digest) => {

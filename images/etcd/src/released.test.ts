@@ -8,9 +8,9 @@ import { expect, test } from 'vitest';
  * the same version would differ. Until that version is published, update its digest here.
  */
 const released: Readonly<Record<string, string>> = {
-  v1: 'b68d45c29360baef2df4a472ed2df5e4c00a48e129774a8f33b7e1b8571de41a',
-  v2: '8b7c8436a425c1eb7674816c52aa62b6acb38d8478a3bb341171280ca02c416a',
-  v3: '1df582679d55bc496ec2a7254c4ba70adb824cf46f732890d23f15ee44a7e856',
+  v1: 'be1e240d682d034f0d0430db1fcfa8c48fa26df5b4816e2ea57077cd35ffd901',
+  v2: '98e1f9a22a95a4eecd4cd2143a3add18ee0f76b9b922a732ff942accdf3cf807',
+  v3: '98c0d5773083197db79cca6f357b87851c8d7a1290de8f3d0d229e9704ef0bbf',
 };
 
 test.each(Object.entries(released))('etcd %s has its pinned digest', async (version, digest) => {

@@ -9,9 +9,9 @@ import { expect, test } from 'vitest';
  * shared files.
  */
 const released: Readonly<Record<string, string>> = {
-  v1: '8328cf5ab787382b13c3e6289471bf07e2b09426dde078a2053b7b6083960fde',
-  v2: '939e6dc73b84c4c3d6e6b0b264b937af3039e66c1b3205b3cbc64b7a25f270d0',
-  v3: '12bfa810c26bfc1ed1f677618119b41e8549a3213e5ae6afec9e0d0c2164879c',
+  v1: '304072fc2d505259c94853752d7911d9c411d6e0127dbd1402ed5ff02f7de01a',
+  v2: '8c3e52ef7a6943d7bfbc32851085ca151af5cec1a687f1412f2fe4e391058d85',
+  v3: 'dd083c64dc2d11846385cd4ab3da8d4200c308a2085a1f576e293c2f1a0a3d69',
 };
 
 test.each(Object.entries(released))('postgres %s has its pinned digest', async (version, digest) => {

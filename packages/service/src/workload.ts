@@ -49,6 +49,7 @@ export interface QuorumAnswer {
 /** Samples one member's view of the quorum. */
 export interface QuorumProbe {
   readonly node: string;
+  /** Queries the member once. */
   look(signal: AbortSignal): Promise<Answer<QuorumAnswer>>;
 }
 

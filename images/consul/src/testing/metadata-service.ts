@@ -46,7 +46,7 @@ export async function metadataService(
   const folder = await mkdtemp(join(tmpdir(), 'metadata-'));
   for (const library of libraries) await cp(library, folder, { recursive: true });
   const base = `http://127.0.0.1:${(server.address() as AddressInfo).port}/latest`;
-  for (const name of ['metadata.sh', 'service.sh', 'ahead.sh', 'secrets', 'await-ground']) {
+  for (const name of ['metadata.sh', 'service.sh', 'service-1.sh', 'ahead.sh', 'secrets', 'await-ground']) {
     const text = (await readFile(join(folder, name), 'utf8')).replaceAll('/usr/lib/moult', folder);
     const there = text.replace(/^imds_base=.*$/m, `imds_base=${base}\nsleep() { :; }`);
     await writeFile(join(folder, name), there);

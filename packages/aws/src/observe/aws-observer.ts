@@ -46,6 +46,7 @@ const smallCluster = 5;
 export interface AwsObserverOptions {
   readonly ec2Reads: EC2Client;
   readonly site: ClusterSite;
+  /** The pool of SSH sessions to the instances. */
   readonly doors: SessionSource & { keepOnly(instances: readonly string[]): void; roundTripMs?(): number };
   /** The service's systemd unit, without `.service`. */
   readonly service: string;

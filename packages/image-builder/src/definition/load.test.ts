@@ -158,3 +158,14 @@ test('saving scripts on Windows does not change the digest, but every byte of ot
   expect(await digestOf('\ufeff#!/bin/sh\r\ntrue\r\n', '<p>\n')).toBe(clean);
   expect(await digestOf('#!/bin/sh\ntrue\n', '<p>\r\n')).not.toBe(clean);
 });
+
+test('an image.ts in UTF-16 is read', async () => {
+  const own = await mkdtemp(join(folder, 'utf-16-'));
+  await writeFile(join(own, 'test.sh'), 'true\n');
+  await writeFile(
+    join(own, 'image.ts'),
+    `\ufeffexport const image = ${JSON.stringify(minimal)};\r\n`,
+    'utf16le',
+  );
+  expect((await loadDefinition(own)).definition.name).toBe('demo');
+});

@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer';
 import { access } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -102,7 +103,8 @@ async function importFile(file: string, modules: ProvidedModules): Promise<objec
   });
   const url = pathToFileURL(file).href;
   try {
-    return (await import(url)) as object;
+    // Node.js loads only files in UTF-8.
+    if (isUtf8(bytes)) return (await import(url)) as object;
   } catch (error) {
     if (!needsCompilation(error)) throw unreadable(file, error);
   }
@@ -138,8 +140,7 @@ function isMissing(error: unknown): boolean {
 }
 
 function needsCompilation(error: unknown): boolean {
-  // A Node.js that loads TypeScript reports a file in UTF-16 as invalid syntax.
-  const codes = ['ERR_UNKNOWN_FILE_EXTENSION', 'ERR_MODULE_NOT_FOUND', 'ERR_INVALID_TYPESCRIPT_SYNTAX'];
+  const codes = ['ERR_UNKNOWN_FILE_EXTENSION', 'ERR_MODULE_NOT_FOUND'];
   return error instanceof Error && 'code' in error && codes.includes(String(error.code));
 }
 

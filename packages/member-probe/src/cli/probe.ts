@@ -55,6 +55,7 @@ export interface Probe<Client extends WritingClient, Reason, Numbers extends Mem
   /** The probe's own flags with their help texts, in addition to the common ones. */
   readonly options: readonly (readonly [flags: string, description: string])[];
   connect(flags: ProbeArguments): Promise<readonly Client[] | Bad>;
+  /** Observes the members once, and evaluates the cluster's health. */
   look(
     clients: readonly Client[],
     limits: ObservationLimits,

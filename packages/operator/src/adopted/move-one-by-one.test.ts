@@ -27,7 +27,7 @@ function cluster(answers: (node: string, at: number, moved: readonly string[]) =
   };
   const turns = {
     all,
-    look: {
+    observationPorts: {
       clock: { now: () => now, sleep: (ms: number) => Promise.resolve(void (now += ms)) },
       driver: { look: (nodes: readonly string[]) => Promise.resolve({ members: nodes.map(seen) }) },
     },
@@ -110,7 +110,7 @@ test('state at risk is refused before the first member is stopped, unless its lo
     ...(await turns.observationPorts.driver.look(nodes)),
     atRisk,
   });
-  const risky = { ...turns, look: { ...turns.observationPorts, driver: { look: observe } } };
+  const risky = { ...turns, observationPorts: { ...turns.observationPorts, driver: { look: observe } } };
   await expect(moveOneByOne(all, risky)).rejects.toMatchObject({ reasons: ['state-at-risk'] });
   expect(moved).toEqual([]);
   await moveOneByOne(all, { ...risky, acceptedLosses: ['feed'] });

@@ -23,7 +23,7 @@ function consulSession(nodes: readonly object[], observation: object): AdoptedSe
   return {
     account: { ...adoptedAccount(), clients: recordedSession({}).session.clients },
     cluster: { name: 'kv', service: 'consul', nodes },
-    opened: { look: observation, rules: consul.rules.bind(consul) },
+    opened: { observationPorts: observation, rules: consul.rules.bind(consul) },
   } as unknown as AdoptedSession;
 }
 

@@ -1,7 +1,7 @@
 import { mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { ConfigUnreadable, loadConfigFile } from './load.js';
 import { type Layers, mergeConfig } from './merge.js';
 
@@ -168,4 +168,26 @@ test.each([
 ])('%s: %s is refused with its real cause', (key, value, cause) => {
   const file = { name: 'moult.config.ts', values: { ...complete, [key]: value } };
   expect(problems({ file })).toEqual([expect.stringMatching(cause)]);
+});
+
+test.each([
+  ['a carriage return', (value: string) => `${value}\r`],
+  ['quotes', (value: string) => `"${value}"`],
+  ['a byte-order mark and spaces', (value: string) => `\ufeff${value}  `],
+])('a variable or flag with %s has the same result as a clean one', (_, save) => {
+  const merged = mergeConfig(
+    layers({ environment: { MOULT_NODES: save('5') }, flags: { zones: save('a,b,c') } }),
+  );
+  expect(merged).toMatchObject({ kind: 'config', config: { nodes: 5, zones: ['a', 'b', 'c'] } });
+});
+
+test('a configuration file in UTF-16 is read', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'moult-config-'));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  await writeFile(
+    join(folder, 'moult.config.ts'),
+    "\ufeffexport default { keyPair: 'büro' };\r\n",
+    'utf16le',
+  );
+  expect((await loadConfigFile(folder)).values).toEqual({ keyPair: 'büro' });
 });

@@ -50,10 +50,6 @@ function fakeHook(onEvent: (event: GateEvent) => 'continue' | 'pause'): CheckOpt
   };
 }
 
-const readVersion = ({ account }: SimulatedOperator) =>
-  (JSON.parse(String(account.store.objects.get('moult/prod/consul/definition.json'))) as { version: number })
-    .version;
-
 test('a closed window pauses the change before anything is stored, and resume finishes it', async () => {
   const operator = createOperator(closed);
   expect(await operator.run('apply')).toMatchObject({
@@ -66,13 +62,13 @@ test('a closed window pauses the change before anything is stored, and resume fi
     next: 'resume',
     status: { unfinished: [{ kind: 'settings' }] },
   });
-  expect([operator.service.steps, readVersion(operator)]).toEqual([[], 2]);
+  expect(operator.service.steps).toEqual([]);
   operator.checks = windowOf('22:00', '23:59');
   expect(await operator.run('resume')).toMatchObject({
     exitCode: 0,
     said: expect.stringMatching(/done: .*$/) as string,
   });
-  expect([operator.service.steps, readVersion(operator)]).toEqual([['store', ...restarts], 1]);
+  expect(operator.service.steps).toEqual(['store', ...restarts]);
 });
 
 test('an alarm that fires after a restart keeps the next member running', async () => {

@@ -48,7 +48,7 @@ export async function adoptedScenario(userData: string, answers: AwsAnswers = {}
   };
   const cluster = { name: 'kv', service: 'etcd', nodes };
   const opened = {
-    look: ports,
+    observationPorts: ports,
     rules: () => scenario.rules,
     ports: (run: string) => ({ ...ports, guests, journal: journalOf(runRecordsOf(account, cluster), run) }),
   };

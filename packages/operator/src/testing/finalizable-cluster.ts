@@ -63,7 +63,7 @@ export async function finalizableCluster(): Promise<FinalizableCluster> {
     cluster,
     opened: {
       ...opened,
-      look: { ...opened.observationPorts, driver: { look: observe } },
+      observationPorts: { ...opened.observationPorts, driver: { look: observe } },
       connection: { ...opened.connection, nodes: cluster.nodes.map(({ name }) => name) },
     },
   };

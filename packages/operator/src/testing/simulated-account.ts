@@ -173,7 +173,12 @@ export class SimulatedAccount {
     const run = (): Promise<object> => Promise.resolve({ code: 0, stdout: '', stderr: '' });
     const open = (ports: Ports, { nodes }: ClusterDescription): never => {
       const reach = { nodes: nodes.map(({ name }) => name), run };
-      return { ports, eyes: ports, reach, [Symbol.asyncDispose]: () => Promise.resolve() } as never;
+      return {
+        ports,
+        observationPorts: ports,
+        reach,
+        [Symbol.asyncDispose]: () => Promise.resolve(),
+      } as never;
     };
     vi.spyOn(connections, 'openForObservation').mockImplementation((target) =>
       open(this.hands.ports, target.description),

@@ -47,6 +47,7 @@ export interface ObservedQuorum extends Stretch {
   readonly fewestVoters: VoterCount;
   readonly leaderChanges: number;
   readonly termIncrements: number;
+  /** The leader's terms, oldest first. */
   readonly reigns: readonly LeaderTerm[];
   readonly voters: readonly VoterCount[];
   readonly nodes: readonly NodeSampled[];

@@ -49,5 +49,6 @@ export type RunEnd =
 
 /** The operator's stop request, checked before every call: `safe-point` after the first Ctrl-C, `now` after the second. */
 export interface StopSignal {
+  /** The current stop request. */
   wish(): 'none' | 'safe-point' | 'now';
 }

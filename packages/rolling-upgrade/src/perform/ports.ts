@@ -101,9 +101,11 @@ export interface Clock {
 /** All the interfaces through which a run performs I/O. */
 export interface Ports {
   readonly machines: Machines;
+  /** Attaches and detaches each node's data volume and address. */
   readonly belongings: Attachments;
   readonly guests: Guests;
   readonly driver: ServiceDriver;
+  /** Observes the cloud and the instances. */
   readonly eyes: Observer;
   /** Omit if root volume replacement is unsupported; a plan that needs it is then refused. */
   readonly roots?: Roots;

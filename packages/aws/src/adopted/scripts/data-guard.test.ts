@@ -86,7 +86,7 @@ describe('on systemd 219', () => {
 
   test('a unit that runs consul leave is not stopped', () => {
     setUnit({ ActiveState: 'active', ExecStop: '{ path=/usr/bin/consul ; argv[]=consul leave }' });
-    expect(run(withLeaveCommand(stopScript)).answer).toMatchObject({ kind: 'refused' });
+    expect(run(withLeaveCommand(stopScript, ['consul', 'leave'])).answer).toMatchObject({ kind: 'refused' });
   });
 
   test.each([

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import type { ViteUserConfig } from 'vitest/config';
 import { unitTests } from '../vitest.shared.mjs';
-import { matchInProjects } from './src/workspace/match-in-projects.js';
+import { matchInProjects } from './src/catalogue/match-in-projects.js';
 
 const unit = unitTests(resolve(import.meta.dirname, '..'));
 

@@ -2,7 +2,7 @@ import ipaddr from 'ipaddr.js';
 import type { ClusterSpec } from './cluster-spec.js';
 
 /** One zone's subnet and the part of it that only service addresses may use. */
-export interface ZonePlan {
+interface ZonePlan {
   readonly zone: string;
   /** The CIDR block of the zone's subnet, a /24. */
   readonly subnet: string;

@@ -5,19 +5,19 @@ import type { Image } from './model/image.js';
 import type { Settings } from './options.js';
 
 /** The base image's name, for `DescribeImages` with `Owners: ['amazon']`. */
-export const baseImageName = 'debian-12-amd64-local-cloud';
+const baseImageName = 'debian-12-amd64-local-cloud';
 
 /** The base image's id: the same in every cloud, so that a configuration may name it. */
 export const baseImageId: string = idFor(baseImageName);
 
 /** The name of the Debian 11 base image, the starting point for upgrades that change the operating system. */
-export const olderBaseImageName = 'debian-11-amd64-local-cloud';
+const olderBaseImageName = 'debian-11-amd64-local-cloud';
 
 /** The id of the older base image. */
 export const olderBaseImageId: string = idFor(olderBaseImageName);
 
 /** The name of the Debian 13 base image, for services that need a newer operating system. */
-export const newerBaseImageName = 'debian-13-amd64-local-cloud';
+const newerBaseImageName = 'debian-13-amd64-local-cloud';
 
 /** The id of the newer base image. */
 export const newerBaseImageId: string = idFor(newerBaseImageName);

@@ -4,7 +4,7 @@ import type { RunReport } from './model/report.js';
 import { duration, grouped, plural } from './words.js';
 
 /** Whether acknowledged writes survived the run. `unknown` is never shown as zero. */
-export interface LostWrites {
+interface LostWrites {
   readonly kind: 'none' | 'check-failed' | 'unknown';
   /** The short form of the result: `0 of 2,957`, `check failed`, `not checked` or `not confirmed`. */
   readonly value: string;

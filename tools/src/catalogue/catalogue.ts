@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import { dirname } from 'node:path/posix';
 import { globSync } from 'tinyglobby';
 import { z } from 'zod';
-import { matchInProjects } from '../workspace/match-in-projects.js';
+import { matchInProjects } from './match-in-projects.js';
 
 const name = z.string().regex(/^[a-z][a-z0-9-]*$/, 'must consist of lower-case letters, digits and dashes');
 

@@ -6,7 +6,7 @@ import { glob } from 'tinyglobby';
 import { expect, onTestFinished, test } from 'vitest';
 import { catalogueOf } from './catalogue.js';
 import { generatedModules, findStaleFiles } from './generate.js';
-import { matchInProjects } from '../workspace/match-in-projects.js';
+import { matchInProjects } from './match-in-projects.js';
 
 const root = resolve(import.meta.dirname, '../../..');
 

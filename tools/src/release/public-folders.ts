@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { glob } from 'tinyglobby';
 import { z } from 'zod';
-import { matchInProjects } from '../workspace/match-in-projects.js';
+import { matchInProjects } from '../catalogue/match-in-projects.js';
 
 const publicManifest = z.object({
   nx: z.object({ tags: z.array(z.string()).refine((tags) => tags.includes('public')) }),

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { glob } from 'tinyglobby';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { listEntryPoints } from '../public-api/entry-points.js';
+import { listEntryPoints } from '../tidy/entry-points.js';
 import { listPublicFolders } from '../release/public-folders.js';
 import type { SourceFile } from '../tidy/rule.js';
 import { installPacked } from '../workspace/install-packed.js';

@@ -1,4 +1,4 @@
-import type { EntryPoint } from '../public-api/entry-points.js';
+import type { EntryPoint } from '../tidy/entry-points.js';
 import type { SourceFile } from '../tidy/rule.js';
 
 /** The names that examples use without declaring them, because the text around them does. */

@@ -1,4 +1,4 @@
-import { type EntryPoint, listEntryPoints } from '../public-api/entry-points.js';
+import { type EntryPoint, listEntryPoints } from './entry-points.js';
 import type { Rule } from './rule.js';
 
 /** A published package exports exactly what its README lists under "Public API". Everything else is below its subpath `internal`. */

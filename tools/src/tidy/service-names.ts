@@ -18,7 +18,7 @@ export const exemptFiles: Readonly<Record<string, string>> = {
   'packages/cli/src/index.ts': 'exports the documented consulService',
   'infra/cluster-stack/src/peer-ports.ts': 'the documented default of peerPorts',
   'infra/cluster-stack/src/cluster-stack.ts': 'applies that default',
-  'infra/cluster-stack/src/index.ts': 'exports that default',
+  'infra/cluster-stack/src/internal.ts': 'exports that default',
   'packages/aws/src/ec2/tags.ts': 'released client images read a tag that is named after their service',
   'packages/rehearsal/src/bootstrap/system-packages.ts': "installs the tutorial's client for its test",
   'tools/src/tidy/service-names.ts': 'contains this list',

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { glob } from 'tinyglobby';
 import { expect, test } from 'vitest';
-import { matchInProjects } from '../workspace/match-in-projects.js';
+import { matchInProjects } from '../catalogue/match-in-projects.js';
 
 const root = resolve(import.meta.dirname, '../../..');
 

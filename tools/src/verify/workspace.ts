@@ -4,7 +4,7 @@ import { parseEnv } from 'node:util';
 import { execa } from 'execa';
 import { glob } from 'tinyglobby';
 import { z } from 'zod';
-import { matchInProjects } from '../workspace/match-in-projects.js';
+import { matchInProjects } from '../catalogue/match-in-projects.js';
 
 const manifestSchema = z.object({ nx: z.object({ name: z.string() }) });
 

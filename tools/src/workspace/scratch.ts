@@ -3,7 +3,7 @@ import { dirname, join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { glob } from 'tinyglobby';
 import { listFiles } from './list-files.js';
-import { matchInProjects } from './match-in-projects.js';
+import { matchInProjects } from '../catalogue/match-in-projects.js';
 
 const root = resolve(import.meta.dirname, '../../..');
 

@@ -44,7 +44,7 @@ export interface Companion {
 }
 
 /** How the data volume is mounted: the fields of its `/etc/fstab` entry. */
-export interface AdoptedMount {
+interface AdoptedMount {
   readonly at: string;
   /** UUID of the file system. */
   readonly uuid: string;

@@ -1,31 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import type { ClusterSite } from '../ec2/cluster.js';
 import { instanceAnswer, noInstance, tagSet, testSite, volumeAnswer } from '../testing/answers.js';
-import { fakeSshPool, type GuestScripted } from '../testing/fake-ssh-pool.js';
-import { scriptedParts } from '../testing/parts.js';
-import type { Scripted } from '../testing/scripted-ec2.js';
-import { AwsObserver } from './aws-observer.js';
+import { createObserver } from '../testing/scripted-observer.js';
 
 const mine = { 'moult:environment': 'test', 'moult:cluster': 'consul', 'moult:node': 'consul-1' };
-const noVolume = '<volumeSet/>';
-const noSnapshot = '<snapshotSet/>';
-
-function createObserver(
-  script: Readonly<Record<string, readonly Scripted[]>>,
-  guests: Readonly<Record<string, GuestScripted>> = {},
-  now: () => number = () => 42,
-  site: ClusterSite = testSite,
-) {
-  const none = {
-    DescribeInstances: [noInstance],
-    DescribeVolumes: [noVolume],
-    DescribeSnapshots: [noSnapshot],
-  };
-  const scripted = scriptedParts({ ...none, ...script });
-  const sshPool = fakeSshPool(guests);
-  const observer = new AwsObserver({ ...scripted.parts, site, doors: sshPool, service: 'consul', now });
-  return { ...scripted, sshPool, observer };
-}
 
 /** Blocks the first call until `letGo` is called. */
 function holdFirst(ec2: { readonly config: { requestHandler: unknown } }): { letGo(): void } {

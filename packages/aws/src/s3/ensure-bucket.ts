@@ -1,7 +1,7 @@
 import { CreateBucketCommand, HeadBucketCommand, type S3Client } from '@aws-sdk/client-s3';
 
 /** Whether a bucket exists. Rejects if access to it is denied. */
-export async function bucketExists(s3: S3Client, Bucket: string): Promise<boolean> {
+async function bucketExists(s3: S3Client, Bucket: string): Promise<boolean> {
   try {
     await s3.send(new HeadBucketCommand({ Bucket }));
     return true;

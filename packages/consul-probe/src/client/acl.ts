@@ -6,7 +6,7 @@ import type { ClientOptions } from './client.js';
 import { ConsulRefused } from './refused.js';
 
 /** A token as Consul lists it, without its secret. */
-export interface AclToken {
+interface AclToken {
   readonly accessor: string;
   readonly description: string;
   /** The creation time (ISO 8601). */

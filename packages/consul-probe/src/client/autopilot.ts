@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { ask, askFor, type Caller } from './ask.js';
 
 /** Autopilot's view of one server. It lags, so an outage of a second may never appear in it. */
-export interface AutopilotServer {
+interface AutopilotServer {
   readonly id: string;
   readonly name: string;
   readonly healthy: boolean;

@@ -9,7 +9,7 @@ import { type Answered, ask, askFor, type Caller } from './ask.js';
 export type Consistency = 'default' | 'consistent' | 'stale';
 
 /** How up to date a key-value read is, according to Consul's response headers. */
-export interface Freshness {
+interface Freshness {
   /** The Raft index of the last change to the requested keys. */
   readonly index: number;
   readonly knownLeader: boolean;

@@ -8,7 +8,7 @@ import {
 import { type Caller, withAnswer } from './ask.js';
 
 /** The default size limit of a snapshot: 2 GiB, far above Consul's usual data size. */
-export const defaultMaxSnapshotBytes: number = 2 * 1024 ** 3;
+const defaultMaxSnapshotBytes: number = 2 * 1024 ** 3;
 
 /** How long a snapshot's download may receive nothing (ms). Consul writes the whole archive before it sends the first byte. */
 const stallMs = 300_000;

@@ -35,15 +35,6 @@ export async function writeSentinel(
   return { kind: 'written', sentinel: { key, value, revision: entry.modRevision } };
 }
 
-/** Reads the sentinel from the member's own data. */
-export async function readSentinel(
-  member: EtcdClient,
-  sentinel: Sentinel,
-  options: CallOptions = {},
-): Promise<ObservedSentinel> {
-  return judgeSentinel(sentinel, await member.readKey(sentinel.key, 'serializable', options));
-}
-
 /** Compares a member's keys with a sentinel. The keys and their revision must come from one response. Pure. */
 export function judgeSentinel(sentinel: Sentinel, { entries, revision }: KeysRead): ObservedSentinel {
   const entry = entries.find(({ key }) => key === sentinel.key);

@@ -5,7 +5,7 @@ import { BoltDamaged } from './bolt-page.js';
 import { crc32c } from './crc32c.js';
 
 /** A summary of a snapshot. `hash` and `keys` match the output of `etcdctl snapshot status`. */
-export interface SnapshotContent {
+interface SnapshotContent {
   readonly revision: number;
   readonly keys: number;
   readonly hash: number;

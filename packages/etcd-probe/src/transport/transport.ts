@@ -1,7 +1,7 @@
 import type { TransportAnswer, TransportRequest as HttpRequest } from '@moult/member-probe/internal';
 
 /** One HTTP request to a member: JSON under `/v3/`, or one of the plain pages beside it (`/health`, `/version`). */
-export interface TransportRequest extends HttpRequest {
+interface TransportRequest extends HttpRequest {
   readonly method: 'GET' | 'POST';
   readonly body: string | null;
 }

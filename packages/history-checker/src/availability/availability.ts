@@ -16,7 +16,7 @@ export interface AvailabilityRequest {
  * The availability verdict. With too little traffic, an outage cannot be distinguished from idle clients. `no-window` means that the
  * schedule has no writes or is longer than a day.
  */
-export type AvailabilityVerdict =
+type AvailabilityVerdict =
   | { readonly kind: 'within' }
   | { readonly kind: 'exceeded' }
   | { readonly kind: 'too-little-traffic'; readonly stretch: Thin }

@@ -15,7 +15,7 @@ export interface Gap extends Silence {
 }
 
 /** How long a named activity, such as an upgrade step, overlapped a gap in writes. */
-export interface Overlap {
+interface Overlap {
   readonly name: string;
   readonly ms: number;
 }

@@ -6,7 +6,7 @@ import type { Watch } from './events.js';
 import type { BuildResult } from './result.js';
 
 /** Controls whether a build reuses, publishes or discards its image. */
-export type BuildMode =
+type BuildMode =
   /** Reuse an unchanged image if one exists; otherwise build and publish. */
   | 'publish'
   /** Build and publish even if an unchanged image exists. */

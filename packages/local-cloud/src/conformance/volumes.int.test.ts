@@ -34,9 +34,8 @@ const { volume, volumeIs, attach, detach, attached, available, completed } = dis
   target,
   place,
 }));
-const loginAddress = (instance: RunningInstance) => ({
-  instanceId: instance.InstanceId,
-});
+const runOn = ({ InstanceId }: RunningInstance, command: string) =>
+  runOverSsh(target, place, { instanceId: InstanceId }, command);
 
 row('an attached volume cannot be attached again', { doc: api('AttachVolume') }, async () => {
   const id = await volume();
@@ -172,26 +171,23 @@ row(
     await attach(id, first.InstanceId, name);
     await attached(id);
     const write = `sudo mkfs.ext4 -q ${device} && sudo mount ${device} /mnt && head -c 300000 /dev/urandom | sudo tee /mnt/data | sha256sum && sudo umount /mnt`;
-    const written = await runOverSsh(target, place, loginAddress(first), write);
+    const written = await runOn(first, write);
     expect(written).toMatch(/^[0-9a-f]{64} {2}-\n$/);
     await detach(id, first.InstanceId);
     await available(id);
-    expect(
-      await runOverSsh(target, place, loginAddress(first), `test -e ${device} || test -e ${name}; echo $?`),
-    ).toBe('1\n');
+    expect(await runOn(first, `test -e ${device} || test -e ${name}; echo $?`)).toBe('1\n');
     await attach(id, second.InstanceId, '/dev/sdf');
     await attached(id);
     const read = `sudo mount ${device} /mnt && sudo sha256sum < /mnt/data; sudo umount /mnt`;
-    expect(await runOverSsh(target, place, loginAddress(second), read)).toBe(written);
+    expect(await runOn(second, read)).toBe(written);
     const machine = { target, place, instanceId: second.InstanceId };
     const before = await bootOf(machine);
     await target.ec2.send(new RebootInstancesCommand({ InstanceIds: [second.InstanceId] }));
     await waitForNextBoot(machine, before);
-    expect(await runOverSsh(target, place, loginAddress(second), read)).toBe(written);
+    expect(await runOn(second, read)).toBe(written);
     const same = `test -b ${name} && test ${name} -ef ${device}; echo $?`;
     // On Nitro only Amazon Linux's udev rules create the requested device name, so it is checked only locally.
-    if (target.kind === 'local')
-      expect(await runOverSsh(target, place, loginAddress(second), same)).toBe('0\n');
+    if (target.kind === 'local') expect(await runOn(second, same)).toBe('0\n');
   },
 );
 
@@ -204,15 +200,10 @@ row(
     await attach(id, instance.InstanceId, '/dev/sdf');
     await attached(id);
     const device = byId(id);
-    await runOverSsh(
-      target,
-      place,
-      loginAddress(instance),
-      `sudo mkfs.ext4 -q ${device} && sudo mount ${device} /mnt`,
-    );
+    await runOn(instance, `sudo mkfs.ext4 -q ${device} && sudo mount ${device} /mnt`);
     await detach(id, instance.InstanceId);
     await volumeIs(id, (v) => v.Attachments?.[0]?.State === 'busy');
-    await runOverSsh(target, place, loginAddress(instance), 'sudo umount /mnt');
+    await runOn(instance, 'sudo umount /mnt');
     await available(id);
   },
 );
@@ -228,13 +219,11 @@ row(
     // Keep writing through the forced detach, so that some data is unsynced even if another process syncs.
     const write = 'i=0; while i=$((i+1)); do echo $i >>/mnt/rest || exit; echo $i >>/var/tmp/written; done';
     const start = `sudo sh -c 'mkfs.ext4 -q ${byId(id)} && mount ${byId(id)} /mnt && echo synced >/mnt/kept && sync -f /mnt; (${write}) </dev/null >/dev/null 2>&1 & echo $! >/var/tmp/writer; ${untilTrue('[ -s /var/tmp/written ]')}'`;
-    await runOverSsh(target, place, loginAddress(first), start);
+    await runOn(first, start);
     await detach(id, first.InstanceId, true);
     await available(id);
-    const written = await runOverSsh(
-      target,
-      place,
-      loginAddress(first),
+    const written = await runOn(
+      first,
       'sudo kill $(cat /var/tmp/writer) 2>/dev/null; tail -n 1 /var/tmp/written',
     );
     await attach(id, second.InstanceId, '/dev/sdf');
@@ -242,7 +231,7 @@ row(
     // The last block may be only partly written, so lines that are not numbers are ignored.
     const last = `cat /mnt/rest 2>/dev/null | tr -d '\\000' | grep -E '^[0-9]+$' | tail -n 1`;
     const read = `sudo mount ${byId(id)} /mnt && cat /mnt/kept; ${last}; sudo umount /mnt`;
-    const [kept, reached = ''] = (await runOverSsh(target, place, loginAddress(second), read)).split('\n');
+    const [kept, reached = ''] = (await runOn(second, read)).split('\n');
     expect(kept).toBe('synced');
     expect(Number(written)).toBeGreaterThan(0);
     expect(Number(reached)).toBeLessThan(Number(written));
@@ -257,13 +246,7 @@ row(
     const id = await volume();
     await attach(id, instance.InstanceId, '/dev/sdf');
     await attached(id);
-    const say = (text: string) =>
-      runOverSsh(
-        target,
-        place,
-        loginAddress(instance),
-        `printf ${text} | sudo tee ${byId(id)} >/dev/null; sync`,
-      );
+    const say = (text: string) => runOn(instance, `printf ${text} | sudo tee ${byId(id)} >/dev/null; sync`);
     await say('before');
     const { SnapshotId = '' } = await target.ec2.send(new CreateSnapshotCommand({ VolumeId: id }));
     await completed(SnapshotId);
@@ -272,7 +255,7 @@ row(
     await attach(copy, instance.InstanceId, '/dev/sdg');
     await attached(copy);
     const read = `sudo head -c 6 ${byId(id)}; sudo head -c 6 ${byId(copy)}`;
-    expect(await runOverSsh(target, place, loginAddress(instance), read)).toBe('AFTER.before');
+    expect(await runOn(instance, read)).toBe('AFTER.before');
   },
 );
 

@@ -2,7 +2,7 @@ import { createWriteStream, type WriteStream } from 'node:fs';
 import { finished } from 'node:stream/promises';
 
 /** The identity that made an API call. */
-export interface Caller {
+interface Caller {
   readonly accessKeyId: string;
   /** `root`, `role/<name>/<instance id>`, or the principal of a key issued by IAM or STS; undefined for an unknown key. */
   readonly principal: string | undefined;

@@ -65,7 +65,7 @@ export interface MachineSpec {
 }
 
 /** A container's state, always read from the engine and never cached. */
-export type MachineState = 'running' | 'stopped' | 'absent';
+type MachineState = 'running' | 'stopped' | 'absent';
 
 export interface MachineControl {
   /** Creates the container without starting it. */

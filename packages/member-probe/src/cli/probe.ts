@@ -27,7 +27,7 @@ export interface ProbeArguments {
 }
 
 /** The clock, abort signal and deadline for one health check of a cluster, and whether that check is repeated. */
-export interface ObservationLimits {
+interface ObservationLimits {
   readonly now: () => number;
   readonly signal: AbortSignal;
   readonly deadlineMs: number;

@@ -16,7 +16,7 @@ export interface QueryLimits {
 }
 
 /** A member that responded under its node's name. */
-export interface RespondingMember<Client, Facts, Sentinels> {
+interface RespondingMember<Client, Facts, Sentinels> {
   /** The node's name. */
   readonly label: string;
   /** Time of the query, in milliseconds since the epoch. */
@@ -32,7 +32,7 @@ export type QueriedMember<Client, Facts, Sentinels> =
   | { readonly label: string; readonly at: number; readonly answer: Silence; readonly client: null };
 
 /** The service-specific evaluation of the members' responses: findings about the cluster, and a function that gives each member's health. */
-export interface Assessment<Member> extends Omit<ObservedService, 'members'> {
+interface Assessment<Member> extends Omit<ObservedService, 'members'> {
   /** Called only for members that responded. `index` is the member's position in the observation. */
   readonly answerOf: (member: Member, index: number) => MemberAnswer | MemberSilence;
 }
@@ -86,7 +86,7 @@ export type BackupVerdict =
   | { readonly kind: 'bad'; readonly because: string };
 
 /** Keeps a service from removing an absent member. Both functions must be idempotent. */
-export interface RemovalGuard<Leader> {
+interface RemovalGuard<Leader> {
   set(leader: Leader, found: Readonly<Record<string, string>>, limits: Limits): Promise<Outcome>;
   restore(leader: Leader, settings: Readonly<Record<string, string>>, limits: Limits): Promise<Outcome>;
 }

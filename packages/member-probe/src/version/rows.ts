@@ -1,7 +1,7 @@
 import { compareVersions, readVersion, type Version } from './version.js';
 
 /** Versions from the oldest to the newest, both included. */
-export type VersionRange = readonly [oldest: string, newest: string];
+type VersionRange = readonly [oldest: string, newest: string];
 
 /** A rule about upgrades between two version ranges, with its source. */
 export interface VersionRow {

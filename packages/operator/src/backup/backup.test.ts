@@ -1,15 +1,14 @@
-import { type BackupManifest, S3RestoreJournal } from '@moult/aws/internal';
+import { S3RestoreJournal } from '@moult/aws/internal';
 import { breakNode, Scenario } from '@moult/rolling-upgrade/simulator';
 import type { RestoreContext } from '@moult/service';
 import { expect, test } from 'vitest';
-import { manageBackups } from './backup.js';
-import { parseBackupCommand } from './backup-request.js';
 import { listClusterResources } from '../provisioned/commands/cluster-resources.js';
 import { recordsLocation, recordsOf } from '../provisioned/session/cluster-session.js';
 import { withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
 import { journalOf } from '../operations/current-run.js';
 import { readUnfinishedRestore } from '../operations/restore-record.js';
 import { BackupAccount } from '../testing/backup-account.js';
+import { createWithBackup, listIds, runBackup } from '../testing/backup-commands.js';
 import { saveLocalSnapshots } from '../testing/local-snapshots.js';
 import { createOnlineLoader } from '../testing/online-loader.js';
 import { clusterTags } from '../testing/recorded-session.js';
@@ -24,28 +23,9 @@ const yes = () => Promise.resolve(true);
 const newest = { id: undefined, from: undefined, confirm: yes };
 const each = (step: string) => ['i-1', 'i-2', 'i-3'].map((instance) => `${step} ${instance}`);
 
-async function run({ session }: Pick<BackupAccount, 'session'>, operands: string[] = [], confirm = yes) {
-  let result: unknown;
-  await manageBackups(session, parseBackupCommand(operands, undefined), {
-    confirm,
-    answer: (data) => (result = data),
-  });
-  return result;
-}
-
-const ids = async (account: Pick<BackupAccount, 'session'>) =>
-  ((await run(account, ['list'])) as BackupManifest[]).map(({ id }) => id);
-
-async function withBackup(): Promise<BackupAccount> {
-  const account = new BackupAccount();
-  await run(account);
-  account.steps.length = 0;
-  return account;
-}
-
 test("a backup flushes the leader's volume, and is verified on a follower", async () => {
   const account = new BackupAccount();
-  expect(await run(account)).toMatchObject({ data: { kind: 'volume', node: 'consul-2', sizeGiB: 8 } });
+  expect(await runBackup(account)).toMatchObject({ data: { kind: 'volume', node: 'consul-2', sizeGiB: 8 } });
   expect(account.steps).toEqual(['flush consul-2', 'snapshot', 'verify i-1']);
   expect([...account.snapshots.values()]).toMatchObject([{ VolumeId: 'vol-0b' }]);
   expect([...account.volumes.keys()]).toEqual(['vol-0a', 'vol-0b', 'vol-0c']);
@@ -54,7 +34,9 @@ test("a backup flushes the leader's volume, and is verified on a follower", asyn
 test("the backup before an upgrade names the leader's image and release, not those that Terraform has applied", async () => {
   const account = new BackupAccount();
   await backUpBeforeChange(account.session, { ...description, release: 'next', imageId: 'ami-next' });
-  expect(await run(account, ['list'])).toMatchObject([{ release: 'infra-v1', imageId: description.imageId }]);
+  expect(await runBackup(account, ['list'])).toMatchObject([
+    { release: 'infra-v1', imageId: description.imageId },
+  ]);
 });
 
 test.each<[string, (account: BackupAccount) => unknown, string]>([
@@ -70,36 +52,36 @@ test.each<[string, (account: BackupAccount) => unknown, string]>([
 ])('no backup is stored %s', async (_, arrange, message) => {
   const account = new BackupAccount();
   arrange(account);
-  await expect(run(account)).rejects.toThrow(message);
-  expect(await ids(account)).toEqual([]);
+  await expect(runBackup(account)).rejects.toThrow(message);
+  expect(await listIds(account)).toEqual([]);
   expect(account.volumes.size).toBe(3);
 });
 
 test('only a successful backup deletes expired ones, with their keys and the snapshots of failed ones', async () => {
-  const account = await withBackup();
+  const account = await createWithBackup();
   const later = (days: number) => (account.now = new Date(account.now.getTime() + days * dayMs));
   later(20);
-  await run(account);
-  const [first, second] = await ids(account);
+  await runBackup(account);
+  const [first, second] = await listIds(account);
   later(11);
   account.onStep = () => false;
-  await expect(run(account)).rejects.toThrow('A script failed');
-  expect(await ids(account)).toEqual([first, second]);
+  await expect(runBackup(account)).rejects.toThrow('A script failed');
+  expect(await listIds(account)).toEqual([first, second]);
   later(1);
   account.onStep = () => true;
-  await run(account);
-  expect(await ids(account)).toEqual([second, expect.any(String)]);
+  await runBackup(account);
+  expect(await listIds(account)).toEqual([second, expect.any(String)]);
   expect([account.snapshots.size, account.parameters.size]).toEqual([2, 2]);
 });
 
 test("backup delete asks, and leaves a run's snapshots alone", async () => {
-  const account = await withBackup();
-  const [id = ''] = await ids(account);
+  const account = await createWithBackup();
+  const [id = ''] = await listIds(account);
   const [own] = account.snapshots.values();
   account.snapshots.set('snap-run', { ...own, SnapshotId: 'snap-run', Tags: clusterTags({ plan: 'p' }) });
-  await run(account, ['delete', id], () => Promise.resolve(false));
-  expect(await ids(account)).toEqual([id]);
-  await run(account, ['delete', id]);
+  await runBackup(account, ['delete', id], () => Promise.resolve(false));
+  expect(await listIds(account)).toEqual([id]);
+  await runBackup(account, ['delete', id]);
   expect([...account.snapshots.keys(), ...account.parameters.keys()]).toEqual(['snap-run']);
 });
 
@@ -118,7 +100,7 @@ test.each([
 });
 
 test("a restore stores the backup's secrets before a member starts, and reads them again", async () => {
-  const account = await withBackup();
+  const account = await createWithBackup();
   const restoreSecrets = ({ reach }: RestoreContext) => {
     account.steps.push('secrets');
     Object.assign(reach, { forgetSecrets: () => account.steps.push('forget') });
@@ -130,7 +112,7 @@ test("a restore stores the backup's secrets before a member starts, and reads th
 });
 
 test('a restore verifies, stops every member and snapshots its volume before it loads anything', async () => {
-  const account = await withBackup();
+  const account = await createWithBackup();
   expect(await restore(account.session, newest)).toBe(0);
   const before = [...each('verify'), ...each('stop'), 'snapshot', 'snapshot', 'snapshot', ...each('stop')];
   expect(account.steps).toEqual([...before, ...each('load'), ...each('start'), 'logins']);
@@ -138,7 +120,7 @@ test('a restore verifies, stops every member and snapshots its volume before it 
 });
 
 test('a restore stops no member if a node cannot use it', async () => {
-  const account = await withBackup();
+  const account = await createWithBackup();
   account.onStep = (step) => step !== 'verify i-3';
   await expect(restore(account.session, newest)).rejects.toMatchObject({ reasons: ['backup-incompatible'] });
   expect(account.steps.filter((step) => !step.startsWith('verify'))).toEqual([]);
@@ -147,17 +129,17 @@ test('a restore stops no member if a node cannot use it', async () => {
 });
 
 test('a cluster that a restore has only created is not backed up, and its backup is not deleted', async () => {
-  const account = await withBackup();
+  const account = await createWithBackup();
   const { session } = account;
-  const [id = ''] = await ids(account);
+  const [id = ''] = await listIds(account);
   const entry = { restore: 'restore-1', backup: { environment: 'prod', id }, by: 'ada', at: '' };
   await new S3RestoreJournal(session.clients.s3, recordsLocation(session)).record({
     ...entry,
     stage: 'create',
   });
   const refusal = { reasons: ['restore-unfinished'] };
-  await expect(run(account)).rejects.toMatchObject(refusal);
-  await expect(run(account, ['delete', id])).rejects.toMatchObject(refusal);
+  await expect(runBackup(account)).rejects.toMatchObject(refusal);
+  await expect(runBackup(account, ['delete', id])).rejects.toMatchObject(refusal);
   const creator = () => Promise.reject(new Error('a running cluster is not created again'));
   expect(await restore(session, { ...newest, creator })).toBe(0);
 });
@@ -178,7 +160,7 @@ test('left-over volumes are deleted only after their snapshots, and only without
 });
 
 test('a cluster without instances keeps its volumes if its secrets do not fit the backup', async () => {
-  const account = await withBackup();
+  const account = await createWithBackup();
   account.running = 0;
   Object.assign(account.session.release.service.backup ?? {}, { requiresLogin: yes });
   await expect(restore(account.session, newest)).rejects.toMatchObject({ reasons: ['backup-incompatible'] });
@@ -186,9 +168,9 @@ test('a cluster without instances keeps its volumes if its secrets do not fit th
 });
 
 test('an online load that is resumed takes new snapshots, because the members have served since', async () => {
-  const account = await withBackup();
+  const account = await createWithBackup();
   const { session } = account;
-  const [id = ''] = await ids(account);
+  const [id = ''] = await listIds(account);
   await restore(session, newest);
   const journal = new S3RestoreJournal(session.clients.s3, recordsLocation(session));
   for (const entry of (await journal.read()).entries.slice(-1))
@@ -199,7 +181,7 @@ test('an online load that is resumed takes new snapshots, because the members ha
 });
 
 test('the snapshot of a node that was out is not offered as a copy', async () => {
-  const account = await withBackup();
+  const account = await createWithBackup();
   const scenario = new Scenario({ seed: 1, nodes: 3 });
   const earlier = await scenario.mustPlan('upgrade', '2');
   breakNode(scenario, 'kv-2', 'terminated');
@@ -212,14 +194,14 @@ test('the snapshot of a node that was out is not offered as a copy', async () =>
   const [own] = account.snapshots.values();
   for (const node of ['kv-1', 'kv-2'])
     account.snapshots.set(node, { ...own, Tags: clusterTags({ node, plan: plan.hash }) });
-  expect((await ids(account)).slice(1)).toEqual([expect.stringMatching(/-kv-1$/)]);
+  expect((await listIds(account)).slice(1)).toEqual([expect.stringMatching(/-kv-1$/)]);
   // If each node holds only a part of the data, only a restore's complete set is.
   Object.assign(account.session.release.service.backup ?? {}, { listReplicaSets: () => [] });
   for (const node of ['kv-1', 'kv-2', 'kv-3']) {
-    expect(await ids(account)).toHaveLength(1);
+    expect(await listIds(account)).toHaveLength(1);
     account.snapshots.set(`${node}-stopped`, { ...own, Tags: clusterTags({ node, plan: 'restore-1' }) });
   }
-  expect(await ids(account)).toHaveLength(2);
+  expect(await listIds(account)).toHaveLength(2);
 });
 
 test.each([
@@ -227,10 +209,10 @@ test.each([
   ['into a new cluster that has kept its secrets', 'create', -1, false],
   ['into a cluster with new secrets', 'create', 1, true],
 ] as const)('a restore %s says whether applications need a new CA', async (_, stage, days, isNeeded) => {
-  const account = await withBackup();
+  const account = await createWithBackup();
   const said: string[] = [];
   const session = { ...account.session, say: (line: string) => void said.push(line) };
-  const [id = ''] = await ids(account);
+  const [id = ''] = await listIds(account);
   const entry = { restore: 'restore-1', backup: { environment: 'prod', id }, by: 'ada', at: '', stage };
   await new S3RestoreJournal(session.clients.s3, recordsLocation(session)).record(entry);
   const LastModifiedDate = new Date(account.now.getTime() + days * dayMs);
@@ -240,13 +222,13 @@ test.each([
 });
 
 test('a declined restore does nothing', async () => {
-  const account = await withBackup();
+  const account = await createWithBackup();
   expect(await restore(account.session, { ...newest, confirm: () => Promise.resolve(false) })).toBe(1);
   expect(account.steps).toEqual([]);
 });
 
 test('a failed load starts no member, and is resumed or abandoned', async () => {
-  const account = await withBackup();
+  const account = await createWithBackup();
   account.onStep = (step) => step !== 'load i-2';
   const failure = { reasons: ['restore-unfinished'] };
   await expect(restore(account.session, newest)).rejects.toMatchObject(failure);
@@ -276,7 +258,7 @@ test("an upgrade's local copy is listed, and refused once its passwords have cha
   const plan = await new Scenario({ seed: 1, nodes: 3 }).mustPlan('upgrade', '2');
   const fact = { kind: 'plan-accepted', plan } as const;
   await journalOf(recordsOf(session), 'create').append({ seq: 0, id: 'a', at: 0, by: 'ada', fact });
-  expect(await ids({ session })).toEqual([id]);
+  expect(await listIds({ session })).toEqual([id]);
   const password = { Value: 'x', LastModifiedDate: new Date(at.getTime() + 1_000) };
   account.parameters.set('/moult/prod/consul-access/root', password);
   await expect(restore(session, { ...newest, id })).rejects.toThrow('root has changed');
@@ -296,7 +278,7 @@ test.each<[string, (account: BackupAccount) => unknown]>([
   arrange(account);
   const { release } = account.session;
   const service = { ...release.service, roleNames: { leader: 'primary', follower: 'standby' } };
-  await expect(run({ session: { ...account.session, release: { ...release, service } } })).rejects.toThrow(
-    message,
-  );
+  await expect(
+    runBackup({ session: { ...account.session, release: { ...release, service } } }),
+  ).rejects.toThrow(message);
 });

@@ -107,7 +107,7 @@ const status: z.ZodType<Omit<DatabaseStatus, 'history' | 'kept'>> = z.object({
 });
 
 /** A digest of the member's timeline history. It differs between members that have diverged. */
-export type History =
+type History =
   | { readonly kind: 'read'; readonly digest: string }
   | { readonly kind: 'unread'; readonly because: string };
 

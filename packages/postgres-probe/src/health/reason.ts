@@ -61,7 +61,7 @@ const words: Words<MemberReason> = {
 };
 
 /** Describes a member's reason as a phrase without a full stop. */
-export function describeMemberReason(reason: MemberReason): string {
+function describeMemberReason(reason: MemberReason): string {
   return describeBy(words, reason);
 }
 

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 
 /** The image that a node ran before and after a run; null if it had no instance or was not observed. */
-export interface NodeImages {
+interface NodeImages {
   readonly node: string;
   readonly before: string | null;
   readonly after: string | null;

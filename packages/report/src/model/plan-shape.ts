@@ -1,7 +1,7 @@
 import { z } from 'zod';
 
 /** One node in the plan's order. */
-export interface PlannedMove {
+interface PlannedMove {
   readonly node: string;
   readonly place: 'absent' | 'unhealthy' | 'follower' | 'leader' | 'replica';
   /** The reason for the node's position in the replacement order. */

@@ -63,14 +63,14 @@ export interface BoundStep {
 export type StopRequest = 'none' | 'safe-point';
 
 /** The nodes and steps that may make progress now. Several are returned only if the quorum is not at risk; none means that the run ends. */
-export function active(situation: Situation, stopRequest: StopRequest): readonly Active[] {
+export function active(situation: Situation, stop: StopRequest): readonly Active[] {
   const { progress } = situation;
   const { phase } = progress;
   // A half-converted cluster cannot work, so the conversion continues even after a stop, pause or abort.
   const half = halfConverted(situation);
   if (half !== null) return recoverySteps(situation) ?? [clusterEnd(situation, half)];
   if (phase.kind === 'aborting') return chooseAbortSteps(situation, phase.after);
-  const settling = phase.kind === 'paused' || stopRequest === 'safe-point';
+  const settling = phase.kind === 'paused' || stop === 'safe-point';
   if (progress.undos === undefined) return chooseSteps(situation, settling);
   const prepared = findNodeToUnprepare(
     situation,

@@ -11,7 +11,7 @@ import { nodesOut, type Situation } from './site.js';
 /** The input of `decide`: the plan, progress and latest observation, the counts of consecutive healthy observations, and any stop request. */
 export interface DecideInput extends Situation {
   readonly watch: Watch;
-  readonly stopRequest: StopRequest;
+  readonly stop: StopRequest;
   /** In a wave: halts that are not recorded yet, because the wave's other nodes are finished first. */
   readonly heldHalts?: readonly Halt[];
   /** When several nodes are replaced together: those whose call must be retried. They wait until the other nodes have had a chance to act. */
@@ -29,10 +29,10 @@ export function decide(input: DecideInput): Decided {
   if (back !== null) return back;
   const [held] = input.heldHalts ?? [];
   if (held !== undefined) return finishWaveOrHalt(input, held);
-  const subjects = active(input, input.stopRequest);
+  const subjects = active(input, input.stop);
   if (subjects.length === 0) return { decision: finalDecision(input), watch: {} };
   // The abort is recorded in the journal, so an interrupted abort can be continued later.
-  if (phase.kind === 'aborting' && input.stopRequest === 'safe-point' && isSafePoint(input))
+  if (phase.kind === 'aborting' && input.stop === 'safe-point' && isSafePoint(input))
     return { decision: { kind: 'stop', because: 'interrupted' }, watch: {} };
   return firstDecision(input, subjects);
 }
@@ -70,7 +70,7 @@ function finalDecision(input: DecideInput): Decision {
   const left = nodesOut(input);
   if (phase.kind === 'aborting') return { kind: 'finish', outcome: 'aborted', left };
   if (phase.kind === 'paused') return { kind: 'stop', because: 'paused' };
-  return input.stopRequest === 'safe-point'
+  return input.stop === 'safe-point'
     ? { kind: 'stop', because: 'interrupted' }
     : { kind: 'finish', outcome: 'done', left };
 }

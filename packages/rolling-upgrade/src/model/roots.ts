@@ -11,7 +11,7 @@ export interface ObservedRoots {
 }
 
 /** The root volume of an instance; null if a failed replacement has left it without one. */
-export interface AttachedRoot {
+interface AttachedRoot {
   readonly instance: string;
   readonly volume: string | null;
 }

@@ -147,14 +147,14 @@ class Run {
     const called = new Set<string>();
     for (let count = 0; count < maxDecisionsPerObservation; count += 1) {
       const { progress } = this.#recorder;
-      const stopRequest = this.#request.stop.wish();
-      if (stopRequest === 'now') return { kind: 'interrupted', at: 'now' };
+      const stop = this.#request.stop.wish();
+      if (stop === 'now') return { kind: 'interrupted', at: 'now' };
       const results = this.#monitor.update({ plan, progress, observation, called }, this.#ports.driver);
       const situation = { plan, progress, observation, called, rules: this.#ports.driver.rules, ...results };
       const { heldHalts, yielded } = this.#turns;
       const { decision, watch } = decide({
         watch: this.#watch,
-        stopRequest,
+        stop,
         heldHalts,
         yielded,
         ...situation,

@@ -7,7 +7,7 @@ import { describeDataLoss, isFounding } from './data-loss.js';
 import { type NodeState, nodeStates } from './situation.js';
 
 /** The next step towards a healthy cluster. */
-export type NextRepair =
+type NextRepair =
   /** Give these nodes a new instance; rebuild those whose data is lost or damaged. */
   | { readonly kind: 'replace'; readonly nodes: readonly string[] }
   /** The members on these instances do not answer. They may still serve clients, so only a person may stop them. */

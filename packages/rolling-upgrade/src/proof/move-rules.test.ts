@@ -77,7 +77,7 @@ describe('while the volume and address move', () => {
       attachment: { kind: 'free' } as const,
     }));
     const seen = { ...observation, cloud: { ...observation.cloud, volumes } };
-    const here = { plan, progress, observation: seen, watch: {}, stopRequest: 'none' } as const;
+    const here = { plan, progress, observation: seen, watch: {}, stop: 'none' } as const;
     expect(decide(here).decision).toMatchObject({ kind: 'pass', step: 'detach-volume' });
     const called = new Set(['kv-1 detach-volume']);
     expect(decide({ ...here, called }).decision).toMatchObject({ step: 'move-address' });
@@ -86,7 +86,7 @@ describe('while the volume and address move', () => {
   test('a snapshot counts by the call’s response at first, and later only if it is listed', async () => {
     const { plan, progress, observation } = await atStep('attach-volume');
     const seen = { ...observation, cloud: { ...observation.cloud, snapshots: [] } };
-    const here = { plan, progress, observation: seen, watch: {}, stopRequest: 'none' } as const;
+    const here = { plan, progress, observation: seen, watch: {}, stop: 'none' } as const;
     expect(decide(here).decision).toMatchObject({ kind: 'wait' });
     const called = new Set(['kv-1 snapshot-volume']);
     expect(decide({ ...here, called }).decision).toMatchObject({
@@ -190,7 +190,7 @@ describe('while the volume and address move', () => {
     ] as const;
     const progress = replay(nothingYet, entries);
     const observation = await scenario.observe();
-    const { decision } = decide({ plan, progress, observation, watch: {}, stopRequest: 'none' });
+    const { decision } = decide({ plan, progress, observation, watch: {}, stop: 'none' });
     expect(decision).toEqual({ kind: 'start', subject: 'cluster.opening', step: 'set-guard' });
   });
 });

@@ -211,7 +211,7 @@ describe('an abort', () => {
       progress: aborting,
       observation: seen,
       watch: {},
-      stopRequest: 'none',
+      stop: 'none',
     } as const;
     expect(decide(input).decision).toMatchObject({ kind: 'wait', waits: [{ step: 'replace-root' }] });
   });

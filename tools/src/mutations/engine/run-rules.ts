@@ -158,7 +158,7 @@ export const runRules: readonly Mutation[] = [
   {
     rule: 'the second Ctrl-C stops at once',
     file: 'perform/run.ts',
-    find: "if (stopRequest === 'now') return",
+    find: "if (stop === 'now') return",
     put: 'if (false) return',
     test: [interrupts, 'stops at once on the second'],
   },

@@ -1,4 +1,4 @@
-import { readCallerIdentity, type Clients, type SshAuth, type ClusterSecrets } from '@moult/aws/internal';
+import { readCallerIdentity, type Clients, type SshAuth } from '@moult/aws/internal';
 import type { Lifetime } from '@moult/cluster-stack/internal';
 import type { Entry, Observation, RunEvent } from '@moult/rolling-upgrade/internal';
 import type { ExitCode } from '@moult/service';
@@ -153,11 +153,6 @@ export function secretsOf(session: SecretsAccess): SecretStores {
   const { clients, lifetime } = session;
   const expires = lifetime.kind === 'throwaway' ? lifetime.expires : null;
   return secretStores(clients.ssm, clusterId(session), expires, session.release.stack?.tags);
-}
-
-/** The secrets that only operators may read: signing keys, passwords, and the credentials issued to applications. */
-export function operatorSecrets(session: SecretsAccess): ClusterSecrets {
-  return secretsOf(session).operators;
 }
 
 /** Returns the clients and locations for the cluster's EC2 resources, S3 records and SSM secrets. */

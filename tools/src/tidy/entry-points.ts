@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path/posix';
 import { z } from 'zod';
-import type { SourceFile } from '../tidy/rule.js';
+import type { SourceFile } from './rule.js';
 import { type ExportedName, listExports } from './exported-names.js';
 
 /** An import path of a published package. */

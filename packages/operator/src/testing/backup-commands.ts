@@ -1,0 +1,31 @@
+import type { BackupManifest } from '@moult/aws/internal';
+import { manageBackups } from '../backup/backup.js';
+import { parseBackupCommand } from '../backup/backup-request.js';
+import { BackupAccount } from './backup-account.js';
+
+/** Runs the command `backup` with these operands, and returns its result. */
+export async function runBackup(
+  { session }: Pick<BackupAccount, 'session'>,
+  operands: string[] = [],
+  confirm: () => Promise<boolean> = () => Promise.resolve(true),
+): Promise<unknown> {
+  let result: unknown;
+  await manageBackups(session, parseBackupCommand(operands, undefined), {
+    confirm,
+    answer: (data) => (result = data),
+  });
+  return result;
+}
+
+/** The IDs that `backup list` prints. */
+export async function listIds(account: Pick<BackupAccount, 'session'>): Promise<readonly string[]> {
+  return ((await runBackup(account, ['list'])) as BackupManifest[]).map(({ id }) => id);
+}
+
+/** Creates an account with one backup, and no recorded steps. */
+export async function createWithBackup(): Promise<BackupAccount> {
+  const account = new BackupAccount();
+  await runBackup(account);
+  account.steps.length = 0;
+  return account;
+}

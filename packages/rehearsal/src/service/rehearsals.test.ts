@@ -53,7 +53,8 @@ test('campaigns replace the default rehearsal with the one that needs no older i
 
 test('a service without a workload is refused by naming the capability', async () => {
   const { to } = await loadRehearsal('etcd');
-  const { workload: _workload, ...service } = to.service;
+  const service = { ...to.service };
+  delete service.workload;
   const load = () => Promise.resolve({ ...to, service });
   await expect(loadRehearsedService({ name: 'own', release: to.name, main: '', load })).rejects.toMatchObject(
     {

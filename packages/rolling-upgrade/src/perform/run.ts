@@ -152,13 +152,7 @@ class Run {
       const results = this.#monitor.update({ plan, progress, observation, called }, this.#ports.driver);
       const situation = { plan, progress, observation, called, rules: this.#ports.driver.rules, ...results };
       const { heldHalts, yielded } = this.#turns;
-      const { decision, watch } = decide({
-        watch: this.#watch,
-        stop,
-        heldHalts,
-        yielded,
-        ...situation,
-      });
+      const { decision, watch } = decide({ watch: this.#watch, stop, heldHalts, yielded, ...situation });
       this.#watch = watch;
       const end = yield* this.#carryOut(decision, situation);
       if (end !== 'goes-on') return end;

@@ -65,7 +65,7 @@ async function stoppedAt(fact: string, appended: readonly Fact[] = []): Promise<
     // Hide the moved address from the observation, so that the address step keeps waiting and another step makes the decision.
     for (const { answer } of seen.guests) if (answer.kind === 'answered') answer.addresses = [];
     change(seen);
-    return decide({ plan, progress, observation: seen, watch: {}, stopRequest: 'none' }).decision;
+    return decide({ plan, progress, observation: seen, watch: {}, stop: 'none' }).decision;
   };
   return { plan, progress, observation, decideAfter };
 }

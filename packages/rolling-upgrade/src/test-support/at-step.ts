@@ -54,8 +54,7 @@ export async function atStep(step: StepName, setup: Partial<Setup> = {}): Promis
       const changed = structuredClone(plan) as Writable<Plan>;
       change(seen, changed);
       const { rules } = scenario;
-      return decide({ plan: changed, progress, observation: seen, rules, watch, stopRequest: 'none' })
-        .decision;
+      return decide({ plan: changed, progress, observation: seen, rules, watch, stop: 'none' }).decision;
     },
   };
 }

@@ -51,7 +51,7 @@ async function decisionsPerSecond(scenario: Scenario, windowMs: number): Promise
   const from = performance.now();
   let count = 0;
   for (; performance.now() - from < windowMs; count += 1)
-    decide({ plan, progress, observation: copyObservation(observation), watch: {}, stopRequest: 'none' });
+    decide({ plan, progress, observation: copyObservation(observation), watch: {}, stop: 'none' });
   return Math.round((count * 1_000) / windowMs);
 }
 

@@ -43,6 +43,8 @@ export async function bundleMoult(folder: string): Promise<void> {
     programs: {
       main: 'packages/moult/src/main.ts',
       index: 'packages/moult/src/index.ts',
+      // The binary of @moult/cli reads this list to decide which commands it passes on.
+      programs: 'packages/moult/src/programs.ts',
       ...Object.fromEntries(mains.map((main) => [main, `${main}.ts`])),
       ...started,
     },

@@ -10,7 +10,7 @@ beforeAll(async () => {
   const home = join(folder, 'node_modules/@moult/moult');
   await mkdir(join(home, 'dist'), { recursive: true });
   await writeFile(join(home, 'package.json'), '{ "type": "module" }');
-  await writeFile(join(home, 'dist/index.js'), "export const programs = [{ name: 'rehearse' }];");
+  await writeFile(join(home, 'dist/programs.js'), "export const programs = [{ name: 'rehearse' }];");
   await writeFile(join(home, 'dist/main.js'), 'export {};');
 });
 afterAll(() => rm(folder, { recursive: true }));

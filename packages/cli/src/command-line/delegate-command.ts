@@ -24,7 +24,7 @@ export async function delegateCommand(first: string | undefined, from: string): 
   const load = (name: string): Promise<unknown> =>
     import(pathToFileURL(join(folder, 'dist', name)).href) as Promise<unknown>;
   if (first !== undefined && !first.startsWith('-')) {
-    const { programs } = (await load('index.js')) as UmbrellaPackage;
+    const { programs } = (await load('programs.js')) as UmbrellaPackage;
     if (!programs.some(({ name }) => name === first)) return false;
   }
   await load('main.js');

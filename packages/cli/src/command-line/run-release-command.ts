@@ -74,7 +74,7 @@ interface Keeping {
 type Work = (invocation: Invocation) => Promise<number>;
 
 /** A command's implementation that receives a session or its options (`Where`) and the parsed command-line options (`Flags`). */
-type WorkIn<Where, Flags> = (where: Where, hints: Flags) => Promise<ExitCode>;
+type WorkIn<Where, Flags> = (where: Where, flags: Flags) => Promise<ExitCode>;
 
 /** Prints a command's result if `--json` is given, and otherwise records it for `--events`. */
 const createResultPrinter = ({ json }: Json): ((data: unknown) => void) =>
@@ -145,10 +145,10 @@ const promptOf = ({ hints, interrupts }: ClusterSession, yes: Flag): ReturnType<
 
 const backingUp: Work = ({ operands = [], ...invocation }) =>
   onSession(
-    (session, { keepDays, keepSsh, yes, ...typed }: Json & { keepDays?: string; keepSsh: Flag; yes: Flag }) =>
+    (session, { keepDays, keepSsh, yes, ...flags }: Json & { keepDays?: string; keepSsh: Flag; yes: Flag }) =>
       manageBackups(session, parseBackupCommand(operands, keepDays, keepSsh), {
         confirm: promptOf(session, yes),
-        answer: createResultPrinter(typed),
+        answer: createResultPrinter(flags),
       }),
   )(invocation);
 
@@ -234,8 +234,8 @@ const works: Readonly<Record<ReleaseCommandName, Work>> = {
   'test-upgrade': onSessionOptions(throwaway, (parts, { keepOnFailure }: Keeping) =>
     testUpgrade(parts, { keepOnFailure: keepOnFailure === true, lifeMs }),
   ),
-  sweep: onSessionOptions(throwaway, (parts, { dryRun, ...typed }: Json & { dryRun: Flag }) =>
-    sweepAll(parts, { dryRun: dryRun === true, answer: createResultPrinter(typed) }),
+  sweep: onSessionOptions(throwaway, (parts, { dryRun, ...flags }: Json & { dryRun: Flag }) =>
+    sweepAll(parts, { dryRun: dryRun === true, answer: createResultPrinter(flags) }),
   ),
   policy: async (invocation) => {
     const { account, part } = invocation.options as { account?: string; part?: string };

@@ -12,15 +12,12 @@ export interface SetupOptions {
 }
 
 /** Runs `infra-setup create` and returns its exit code. */
-export async function runSetupCommand(
-  commandSession: SetupOptions,
-  given: NodeJS.ProcessEnv,
-): Promise<ExitCode> {
+export async function runSetupCommand(options: SetupOptions, given: NodeJS.ProcessEnv): Promise<ExitCode> {
   const environment = commandEnvironment(given);
   const [region, stateBucket, boundary] = [
-    commandSession.region,
-    commandSession.stateBucket,
-    commandSession.permissionsBoundary,
+    options.region,
+    options.stateBucket,
+    options.permissionsBoundary,
   ].map((value) => cleanValue(value ?? '') || undefined);
   if (region === undefined)
     throw CommandFailed.of('invalid-input', 1, 'region is not set: give --region or AWS_REGION.');

@@ -33,10 +33,10 @@ export async function runSetupProgram(
       .addOption(unusedYesOption)
       .addOption(resultOption)
       .addOption(eventsOption)
-      .action(async (commandSession: SetupOptions) => {
+      .action(async (options: SetupOptions) => {
         // The command's implementation is loaded on demand, to keep `--help` fast.
         const { runSetupCommand } = await import('./run-setup-command.js');
-        ended(await runSetupCommand(commandSession, given));
+        ended(await runSetupCommand(options, given));
       });
     return top;
   }, args);

@@ -131,13 +131,13 @@ export function commandHints(
  */
 function formatBuildCommand(
   { name, version }: { readonly name: string; readonly version: string },
-  flags: { readonly release: string; readonly through: 'nx' | 'bin'; readonly said: HintOptions },
+  launch: { readonly release: string; readonly through: 'nx' | 'bin'; readonly said: HintOptions },
 ): string {
-  if (flags.through === 'nx') return `npx nx run ${name}-image-${version}:build`;
-  const { scope, starter = 'npx @moult/moult' } = flags.said;
+  if (launch.through === 'nx') return `npx nx run ${name}-image-${version}:build`;
+  const { scope, starter = 'npx @moult/moult' } = launch.said;
   if (scope !== '@moult/') return 'npx @moult/image-builder build FOLDER';
   const moult = starter.startsWith('npx ')
     ? starter
-    : packageCommand(flags.release, { MOULT_COMMAND: starter });
+    : packageCommand(launch.release, { MOULT_COMMAND: starter });
   return `${moult} image build ${name}/${version}`;
 }

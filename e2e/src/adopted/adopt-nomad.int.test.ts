@@ -52,7 +52,7 @@ test('Nomad servers with ACLs are checked, adopted and upgraded from 1.9 to 1.11
   say(checked.data);
   expectReasons(checked, ['unsafe-setting']);
   expect(checked.data.match(/pilot\.CleanupDeadServers/g)).toHaveLength(3);
-  const [, line = ''] = /run (nomad operator [\w =-]+)/.exec(checked.data) ?? [];
+  const [, line = ''] = /on a server .* NOMAD_TOKEN, run (nomad operator [\w =-]+)/.exec(checked.data) ?? [];
   const [node = ''] = Object.keys(await owner.nodes());
   await owner.onNodes(`PATH=/opt/conda/bin NOMAD_TOKEN=${token} ${line}`, [node]);
 

@@ -43,11 +43,11 @@ test('a Patroni cluster with etcd on its nodes is adopted, upgraded and rolled b
   );
   expectReasons(await moult(`${upgrade} 17.12`, 4), ['version-path']);
 
-  const useConfiguration = 'export PATRONICTL_CONFIG_FILE=/etc/patroni/patroni.yml';
-  await owner.onNodes(`${useConfiguration}\npatronictl pause --wait`, ['patroni-a']);
+  const configuration = '/etc/patroni/patroni.yml';
+  await owner.onNodes(`patronictl -c ${configuration} pause --wait`, ['patroni-a']);
   const paused = await moult(`${upgrade} 15.20`, 4);
-  const [, resume = ''] = /run "(patronictl resume [^"]+)"/.exec(paused.said) ?? [];
-  await owner.onNodes(`${useConfiguration}\n${resume}`, ['patroni-a']);
+  const [, resume = ''] = /run "(patronictl -c PATRONI_CONFIG resume [^"]+)"/.exec(paused.said) ?? [];
+  await owner.onNodes(resume.replace('PATRONI_CONFIG', configuration), ['patroni-a']);
   const readStatus = async () => (await moult('cluster status db')).said;
   await expect.poll(readStatus, { timeout: 60_000, interval: 2_000 }).not.toContain('paused');
 

@@ -71,7 +71,7 @@ test('Vault with KMS auto-unseal is adopted, halts at an image without its audit
   const enableCleanup = 'vault operator raft autopilot set-config -cleanup-dead-servers -min-quorum=3';
   await owner.onNodes(`${asRoot} ${enableCleanup}`, [node]);
   const unsafe = await moult('service check vault --tag Role=vault --reached-at private', 4);
-  const [, line = ''] = /run (vault operator [\w =-]+)/.exec(unsafe.data) ?? [];
+  const [, line = ''] = /VAULT_ADDR .* VAULT_TOKEN, run (vault operator [\w =-]+)/.exec(unsafe.data) ?? [];
   await owner.onNodes(`${asRoot} ${line}`, [node]);
   await moult(adopt);
   const lacking = `own --image ${owner.images.v2} --service-version 2.0.1`;

@@ -238,9 +238,29 @@ test(
     await Promise.all(instances.map((id) => removeResource(lab.clients.ec2, { kind: 'instance', id })));
     // The restore creates the servers from the edited definition.
     await team.edit('"sizeGiB":1', '"sizeGiB":2');
-    await restoreUnnoticed('restore dev', root);
+    const [, advised = ''] =
+      /replace it instead: npx moult (.+)$/m.exec((await cluster.readStatus()).said) ?? [];
+    await restoreUnnoticed(advised, root);
     expect(await lab.describe()).toMatchObject({ vpcId, choices: { dataVolumeGiB: 2 } });
     await expect.poll(() => first.countServersInDns(), patiently).toBe(3);
+  },
+  stepMs,
+);
+
+test(
+  'a recovery whose survivor is behind the backup advises that backup, which needs no destroy',
+  async () => {
+    const root = await readRoot();
+    await lab.root('consul-3', 'systemctl stop consul');
+    await first.expectToWrite();
+    await cluster.paste('backup dev');
+    const lost = 'systemctl stop consul; rm -r /var/lib/moult/data/consul/raft';
+    await Promise.all(servers.slice(0, 2).map((node) => lab.root(node, lost)));
+    const said = await cluster.paste('restore dev --from-survivor --yes', 3);
+    const [, abandon = '', restore = ''] =
+      /To use a backup: npx moult (.+?), then npx moult (.+)$/m.exec(said) ?? [];
+    await cluster.paste(abandon);
+    await restoreUnnoticed(restore, root);
   },
   stepMs,
 );

@@ -26,6 +26,7 @@ const debianOwners = ['136693071363', 'amazon'];
 
 const library = ['consul-configure', 'consul-doors', 'consul-join', 'end-silence', 'peers', 'resolver'];
 
+// `service.sh` sources `service-1.sh`. Merging them would make the plan of every pinned Consul image report other guest scripts.
 const sourced = ['service.sh', 'service-1.sh', 'dnsmasq.conf', 'silence.nft'];
 
 const units = [

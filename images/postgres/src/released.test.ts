@@ -5,8 +5,7 @@ import { expect, test } from 'vitest';
 
 /**
  * The digests of the frozen image versions. A failure means that a file of such an image was edited, here or in images/etcd or
- * images/guest, so nodes of the same version would differ. Revert the edit and make it in a new image version, with a new edition of the
- * shared files.
+ * images/guest, so nodes of the same version would differ. Revert the edit and make it in a new image version.
  */
 const released: Readonly<Record<string, string>> = {
   v1: '304072fc2d505259c94853752d7911d9c411d6e0127dbd1402ed5ff02f7de01a',

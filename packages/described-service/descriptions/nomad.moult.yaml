@@ -33,7 +33,7 @@ requires:
     because: Raft snapshots lack the autopilot settings, so a new leader takes them from its file; set cleanup_dead_servers = false there
   - value: pilot.CleanupDeadServers
     is: false
-    because: autopilot would remove a server while it is out; run nomad operator autopilot set-config -cleanup-dead-servers=false
+    because: autopilot would remove a server while it is out; on a server and with a management token in NOMAD_TOKEN, run nomad operator autopilot set-config -cleanup-dead-servers=false
 handOver: { put: '/v1/operator/raft/transfer-leadership?address={to}:4647' }
 marker:
   write: { put: /v1/var/moult, json: { Items: { marker: '{marker}' } } }

@@ -25,7 +25,7 @@ requires:
   - { value: seal.recovery_seal, is: true, because: a restarted member stays sealed without auto-unseal }
   - value: pilot.data.cleanup_dead_servers
     is: false
-    because: autopilot would remove a member while it is out; run vault operator raft autopilot set-config -cleanup-dead-servers=false
+    because: autopilot would remove a member while it is out; with a member's URL in VAULT_ADDR and an administrator's token in VAULT_TOKEN, run vault operator raft autopilot set-config -cleanup-dead-servers=false
 # Only the active member opens audit files and starts plugins.
 needs:
   - name: audit file

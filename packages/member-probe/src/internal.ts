@@ -12,7 +12,7 @@ export { MemberSession } from './client/session.js';
 export { type Dial, open, type Tls, type ConnectionOptions } from './transport/dial.js';
 export { type HttpTransportOptions, connectionOptions } from './transport/http-transport.js';
 export type { Transport, TransportAnswer, TransportRequest } from './transport/transport.js';
-export { type MemberRequest, type Heard, reasonOf, type Silence, silenceOf } from './ask/errors.js';
+export { type MemberRequest, type RefusalCause, reasonOf, type Silence, silenceOf } from './ask/errors.js';
 export { linkedSignal } from './ask/linked-signal.js';
 export { downloadOptions, watchDownload } from './ask/within-deadline.js';
 export { memberDeadlineMs, travelMs } from './ask/member-deadline.js';
@@ -20,7 +20,7 @@ export { awaitUnlessAborted } from './ask/until-aborted.js';
 export { maxAnswerBytes, maxRefusalBytes } from './ask/answer.js';
 export { goDurationMs } from './ask/duration.js';
 export { type ByteSink, receiveSnapshot, type SnapshotReceived } from './ask/receive-snapshot.js';
-export { type AskedTwice, membersAskedTwice } from './health/asked-twice.js';
+export { type DuplicateMember, membersAskedTwice } from './health/asked-twice.js';
 export type { ClusterHealth, MemberHealth, MemberNumbers } from './health/health.js';
 export { type Consensus, majorityVoters } from './health/consensus.js';
 export { judgeCluster } from './health/judge-cluster.js';
@@ -33,7 +33,7 @@ export {
   describeBy,
   type MemberReason,
   memberWords,
-  type Words,
+  type Descriptions,
 } from './health/reason.js';
 export { snapshotInMemory } from './snapshot/in-memory.js';
 export { saveSnapshot } from './snapshot/save.js';

@@ -7,6 +7,7 @@ import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { parseEnv } from 'node:util';
+import { cleanValue } from '@moult/service/internal';
 import {
   mergeVariables,
   notifyListener,
@@ -32,7 +33,7 @@ export async function openCluster(options: OpenClusterOptions): Promise<Cluster>
   const variables = mergeVariables(options.variables);
   // Each command reads the paths again, because `rehearse` may have installed Terraform since.
   const cluster = await openDefinedCluster({ ...options, folder, variables }, () =>
-    readFoundTools(folder, variables['MOULT_HOME']?.trim()),
+    readFoundTools(folder, cleanValue(variables['MOULT_HOME'] ?? '')),
   );
   const place = { ...options, folder, variables, name: cluster.name };
   return {
@@ -42,7 +43,7 @@ export async function openCluster(options: OpenClusterOptions): Promise<Cluster>
 }
 
 /** Reads the paths that a rehearsal saved after installing Terraform or finding a provider mirror. */
-function readFoundTools(folder: string, home = ''): object {
+function readFoundTools(folder: string, home: string): object {
   const found = resolve(folder, home === '' ? '.moult' : home, 'found.env');
   return existsSync(found) ? parseEnv(readFileSync(found, 'utf8')) : {};
 }

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { cleanValue } from '@moult/service/internal';
 import type { Program } from './programs.js';
 
 /** The root folder of all programs. The package has the same layout as the repository. */
@@ -49,7 +50,7 @@ function exitIfReaderIsGone(error: NodeJS.ErrnoException): void {
 
 /** Uses the project's tools, and in a rehearsal its images, also from a subfolder. */
 function useProjectHome(program: Program, folder: string): void {
-  const given = process.env['MOULT_HOME']?.trim() ?? '';
+  const given = cleanValue(process.env['MOULT_HOME'] ?? '');
   const home = resolve(folder, given === '' ? '.moult' : given);
   loadFoundTools(home);
   if (program.name === 'rehearse' && folder !== process.cwd()) process.env['MOULT_HOME'] = home;

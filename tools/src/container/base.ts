@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { execa } from 'execa';
+import { cleanValue } from '@moult/service/internal';
 import { CannotBuild } from './cannot-build.js';
 import { runDocker, inspectImage } from './docker.js';
 
@@ -51,7 +52,8 @@ const pullMs = 120_000;
 export async function ensureBaseImage(env: Readonly<Record<string, string | undefined>>): Promise<string> {
   const tag = `moult-base:${suite}-${recipe}`;
   if ((await inspectImage(tag, '{{.Id}}')) !== null) return tag;
-  if (await isAvailable(published, env['MOULT_OFFLINE'] !== '1')) await buildFromPublished(published, tag);
+  if (await isAvailable(published, cleanValue(env['MOULT_OFFLINE'] ?? '') !== '1'))
+    await buildFromPublished(published, tag);
   else if (await canBootstrap()) await buildFromPackages(tag);
   else
     throw new CannotBuild(

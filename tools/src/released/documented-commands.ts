@@ -6,6 +6,8 @@ export type CommandLine = readonly string[];
 /** The words that precede the commands of each generated list in the reference. */
 const listPrefixes: Readonly<Record<string, CommandLine>> = { release: ['infra-v2'] };
 
+const verbCommands = ['access', 'backup'];
+
 /** Lists the uses of `moult` in these pages: command lines, the lists of the reference, and the table of settings. */
 export function extractCommandLines(pages: readonly SourceFile[]): readonly CommandLine[] {
   return pages.flatMap(({ text }) => [
@@ -17,7 +19,9 @@ export function extractCommandLines(pages: readonly SourceFile[]): readonly Comm
 
 function extractExamples(text: string): readonly CommandLine[] {
   // A command line ends with its code span, at a shell operator or comment, or where the arguments of another program begin.
-  const lines = text.matchAll(/(?:npx |`)moult ([a-z].*?)(?=$|`| -- | [|&#>;]|\s{2})/gm);
+  const lines = text.matchAll(
+    /(?:npx |`|npx @moult\/)(?:moult |(?=\w+-(?:probe|checker|cloud) ))([a-z].*?)(?=$|`| -- | [|&#>;]|\s{2})/gm,
+  );
   return [...lines].map(([, line = '']) => line.split(' '));
 }
 
@@ -56,6 +60,11 @@ export async function findUnknownWords(
     help = await readHelp(command);
   }
   if (/^Commands:$/m.test(help)) return [];
+  // Some commands take a verb after their environment, which the help text of their operands names.
+  const verb = verbCommands.includes(command.join(' ')) ? line[command.length + 1] : undefined;
+  const operands = /^Arguments:$[^]*?\n\n/m.exec(help)?.[0] ?? '';
+  if (/^[a-z]+$/.test(verb ?? '') && !operands.split(/\W+/).includes(verb ?? ''))
+    return [`${command.join(' ')} ${verb ?? ''}`];
   const flags = line.flatMap((word) => /^\[?(--?[a-z][a-z-]*)/.exec(word)?.[1] ?? []);
   return flags
     .filter((flag) => !new RegExp(`^ {2}(-\\w, )?${flag}[\\s,]`, 'm').test(help))
@@ -65,4 +74,9 @@ export async function findUnknownWords(
 /** Lists Moult's environment variables in these pages. */
 export function extractVariables(pages: readonly SourceFile[]): readonly string[] {
   return [...new Set(pages.flatMap(({ text }) => text.match(/\bMOULT_[A-Z0-9_]*[A-Z0-9]\b/g) ?? []))];
+}
+
+/** Lists the flags that these pages name without a command, at the start of a code span. */
+export function extractFlags(pages: readonly SourceFile[]): readonly string[] {
+  return [...new Set(pages.flatMap(({ text }) => text.match(/(?<=`)--[a-z][a-z-]*(?=[` =])/g) ?? []))];
 }

@@ -13,6 +13,7 @@ import { extractCommit } from './checkout.js';
 import {
   type CommandLine,
   extractCommandLines,
+  extractFlags,
   extractVariables,
   findUnknownWords,
 } from './documented-commands.js';
@@ -93,6 +94,22 @@ async function findUnknownCommands(lines: readonly CommandLine[]): Promise<reado
   return [...unknown];
 }
 
+/** Reads the help texts of a command and of all commands below it. */
+async function readAllHelp(command: CommandLine = []): Promise<string> {
+  let all = await readHelp(command);
+  for (const name of all.split(/^Commands:$/m)[1]?.match(/(?<=^ {2})[a-z][\w-]*/gm) ?? []) {
+    // All releases have the same commands.
+    const isRepeated = name === 'help' || /^infra-(?!v2$|setup$)/.test(name);
+    if (!isRepeated) all += await readAllHelp([...command, name]);
+  }
+  return all;
+}
+
+async function findUnknownFlags(flags: readonly string[]): Promise<readonly string[]> {
+  const known = new Set((await readAllHelp()).match(/(?<=^ {2}(?:-\w, )?)--[a-z-]+/gm));
+  return flags.filter((flag) => !known.has(flag));
+}
+
 async function findUnknownVariables(names: readonly string[]): Promise<readonly string[]> {
   const programs = [...(await readFiles(bundle, ['**'])), ...(await readFiles(root, ['infra/run']))];
   const known = new Set(extractVariables(programs));
@@ -114,8 +131,14 @@ describe(`the packed packages keep what the user documents of ${commit} show`, (
 
   test('every command and flag exists', async () => {
     const lines = extractCommandLines(pages);
-    expect(lines).toHaveLength(501);
+    expect.soft(lines).toHaveLength(501);
     expect(await findUnknownCommands(lines)).toEqual([]);
+  });
+
+  test('every flag that stands alone exists in some command', async () => {
+    const flags = extractFlags(pages);
+    expect.soft(flags).toHaveLength(0);
+    expect(await findUnknownFlags(flags)).toEqual([]);
   });
 
   test('every variable of the reference is still used', async () => {
@@ -129,7 +152,7 @@ test('control: the checks report a page that shows what Moult lacks', async () =
   const text = [
     "```ts\nimport { Klaster } from '@moult/moult';\n```",
     '```ts\nenvironments: { prod: { nodez: 5 } },\n```',
-    '`moult aply prod`, `moult cluster upgrad kv`, `moult plan prod --ou plan.json` and `MOULT_REGIN`',
+    '`moult aply prod`, `moult cluster upgrad kv`, `moult access prod isue a`, `moult plan prod --ou plan.json`, `--evnts` and `MOULT_REGIN`',
   ].join('\n');
   const planted = [{ path: 'planted.md', text }];
   const entry = { specifier: '@moult/aws', readme: '', exports: [], documented: ['dail', 'NodeSite'] };
@@ -140,7 +163,9 @@ test('control: the checks report a page that shows what Moult lacks', async () =
   expect(await findUnknownCommands(extractCommandLines(planted))).toEqual([
     'aply',
     'cluster upgrad',
+    'access isue',
     'plan --ou',
   ]);
+  expect(await findUnknownFlags(extractFlags(planted))).toEqual(['--evnts']);
   expect(await findUnknownVariables(extractVariables(planted))).toEqual(['MOULT_REGIN']);
 });

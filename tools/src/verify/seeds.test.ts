@@ -6,13 +6,12 @@ import { matchInProjects } from '../catalogue/match-in-projects.js';
 
 const root = resolve(import.meta.dirname, '../../..');
 
-/** Files that may use a random seed: user-facing programs, campaigns, and the frozen programs of released commits. */
+/** Files that may use a random seed: user-facing programs and campaigns. */
 const mayDraw = [
   '**/*.campaign.ts',
   '**/bench/**',
   'infra/examples/releases/etcd-v3/src/testing/open-laboratory.ts',
   'packages/local-cloud/src/cli/up.ts',
-  'tools/src/released/b7c8857/**',
 ];
 
 const startsCloud = /\bLocalCloud\.start(?=\()|\bstart(?=\('up')/g;

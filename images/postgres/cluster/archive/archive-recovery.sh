@@ -3,7 +3,7 @@
 has_room() { # folder, bytes to add, percentage that must remain free
   df -PB1 "$1" | awk -v bytes="$2" -v percent="$3" 'NR == 2 { ok = $4 - bytes >= $2 * percent / 100 } END { exit !ok }'
 }
-no_room='the data volume has no room for a second copy: raise volume.sizeGiB, or run destroy without --delete-data and restore again'
+no_room='the data volume has no room for a second copy: raise volume.sizeGiB, or restore into another environment'
 
 # Prints `working`, `failed` or `done`, and a description. After `done`, a second line has Patroni's state for the recovered data.
 # With a bucket and an environment, it reads that environment's archive, whose key is on standard input.
@@ -94,7 +94,7 @@ replay_archive() { # folder, time, major version, cluster; pgBackRest's configur
   read -r stanza label major bytes <<EOF
 $(printf '%s' "$chosen" | jq -r '"\(.stanza) \(.label) \(.major) \(.bytes)"')
 EOF
-  [ "$major" = "$3" ] || die "the cluster ran PostgreSQL $major then: run destroy without --delete-data, set that version, and restore again"
+  [ "$major" = "$3" ] || die "the cluster ran PostgreSQL $major then: restore into another environment whose definition has that version"
   has_room . "$bytes" 20 || die "$no_room"
   backrest --stanza="$stanza" --pg1-path="$1/data" --set="$label" --type=none --process-max=4 --log-level-stderr=error restore
   # Patroni leaves a standby's empty recovery targets in the file, and PostgreSQL accepts only one kind.

@@ -98,8 +98,9 @@ export class Ec2Roots implements Roots {
     const Filters = [{ Name: 'instance-id', Values: [instance] }];
     const [found] = await describeInstances(ec2Reads, { Filters }).catch(() => []);
     if (found === undefined || found.root !== undefined) return refused;
+    const region = `--region ${await ec2Reads.config.region()}`;
     const to = `--instance-id ${instance} --device ${found.rootDevice ?? '/dev/xvda'}`;
-    const because = `${instance} has no root volume, and EC2 cannot replace a missing one. Attach the old one, which is kept: aws ec2 stop-instances --instance-ids ${instance}, aws ec2 attach-volume ${to} --volume-id ID, aws ec2 start-instances --instance-ids ${instance}; then resume. EC2 says: ${refused.because}`;
+    const because = `${instance} has no root volume, and EC2 cannot replace a missing one. Attach the old one, which is kept: aws ec2 stop-instances --instance-ids ${instance} ${region}, aws ec2 attach-volume ${to} --volume-id ID ${region}, aws ec2 start-instances --instance-ids ${instance} ${region}; then resume. EC2 says: ${refused.because}`;
     return { ...refused, because };
   }
 

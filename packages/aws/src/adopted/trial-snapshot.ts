@@ -37,13 +37,17 @@ export async function takeTrialSnapshot(parts: SnapshotParts, volume: string): P
     wholeMs: longestSnapshotMs,
     tell,
   };
-  const failure = await poll(() => endOf(parts.ec2Reads, SnapshotId, volume), polling);
+  const failure = await poll(() => pollSnapshot(parts.ec2Reads, SnapshotId, volume), polling);
   if (failure !== null) throw new Error(`Snapshot ${SnapshotId} of ${volume} failed: ${failure}.`);
   return SnapshotId;
 }
 
 /** Polls a snapshot once. The result is done with null when the snapshot is complete, or with EC2's reason when it has failed. */
-async function endOf(ec2Reads: EC2Client, id: string, volume: string): Promise<PollResult<string | null>> {
+async function pollSnapshot(
+  ec2Reads: EC2Client,
+  id: string,
+  volume: string,
+): Promise<PollResult<string | null>> {
   const which = { Filters: [{ Name: 'snapshot-id', Values: [id] }] };
   const [found] = (await ec2Reads.send(new DescribeSnapshotsCommand(which))).Snapshots ?? [];
   if (found?.State === 'completed') return { kind: 'done', value: null };

@@ -47,9 +47,9 @@ export class FormatPermits {
       case 'zeroed':
         return this.#zeroed.has(mount.volume) ? 'if-blank' : this.#inspect(mount, call);
       case 'empty':
-        return this.#zeroed.has(mount.volume) ? 'if-blank' : this.#checkZeroed(mount, stage.mark, call);
+        return this.#zeroed.has(mount.volume) ? 'if-blank' : this.#zeroVolume(mount, stage.mark, call);
       case 'unmarked':
-        return this.#rules.requireMark === true ? this.#checkZeroed(mount, '', call) : 'if-blank';
+        return this.#rules.requireMark === true ? this.#zeroVolume(mount, '', call) : 'if-blank';
     }
   }
 
@@ -68,7 +68,7 @@ export class FormatPermits {
     return { kind: 'refused', because };
   }
 
-  async #checkZeroed(
+  async #zeroVolume(
     { instance, volume }: Mount,
     mark: string,
     call: Call,

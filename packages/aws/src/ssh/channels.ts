@@ -42,7 +42,7 @@ export async function execOn(link: Link, command: string, options: ExecOptions):
       options.onOutput?.({ stream, text });
     });
   };
-  const ended = await endOf(link, { command, options }, (channel, onProgress) => {
+  const ended = await runToExit(link, { command, options }, (channel, onProgress) => {
     listen('stdout', channel);
     listen('stderr', channel.stderr);
     writeInput(channel, options.input ?? '', onProgress);
@@ -59,7 +59,7 @@ function writeInput(channel: ClientChannel, input: string | Uint8Array, onProgre
 }
 
 /** Runs a command and resolves with its exit. `begin` receives the open channel, and a function that restarts the deadline. */
-async function endOf(
+async function runToExit(
   { client, roundTrip }: Link,
   { command, options }: { readonly command: string; readonly options: ExecOptions },
   begin: (channel: ClientChannel, onProgress: () => void) => void,

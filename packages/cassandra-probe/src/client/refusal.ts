@@ -1,5 +1,5 @@
 import { MemberRefused } from '@moult/member-probe';
-import type { MemberRequest, Heard } from '@moult/member-probe/internal';
+import type { MemberRequest, RefusalCause } from '@moult/member-probe/internal';
 import { z } from 'zod';
 
 /** The error codes that Moult acts on. Source: section 8 of the specification of the native protocol v4. */
@@ -21,7 +21,7 @@ export class CqlRefused extends MemberRefused {
     this.code = code;
   }
 
-  override get heard(): Heard | undefined {
+  override get heard(): RefusalCause | undefined {
     return this.code === codes.unauthorized || this.code === codes.badCredentials ? 'no-rights' : undefined;
   }
 }

@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { pollUntil } from '@moult/member-fixture';
 import { Cluster } from '../test-support/cluster.js';
 import { command, running } from '../test-support/command.js';
-import { looksUntil } from '../test-support/observe-health.js';
+import { observeUntil } from '../test-support/observe-health.js';
 import { describeMemberReason } from '../health/reason.js';
 
 /** The start of the description of an unreachable member, without the cause. */
@@ -35,7 +35,7 @@ describe('the command, against a real cluster', () => {
   beforeAll(async () => {
     cluster = await Cluster.start();
     addresses = cluster.members.flatMap(({ url }) => ['--address', url]);
-    await looksUntil(cluster, 'health', ({ kind }) => kind === 'healthy');
+    await observeUntil(cluster, 'health', ({ kind }) => kind === 'healthy');
   });
   afterAll(() => cluster[Symbol.asyncDispose]());
 

@@ -9,7 +9,7 @@ import { consulClient } from '../client/client.js';
 import { readGuard } from '../guard/guard.js';
 import { Cluster } from '../test-support/cluster.js';
 import { command, running } from '../test-support/command.js';
-import { looksUntil } from '../test-support/observe-health.js';
+import { observeUntil } from '../test-support/observe-health.js';
 import { describeMemberReason } from '../health/reason.js';
 
 /** The ACL rules that the README lists for the probe's token. */
@@ -32,7 +32,7 @@ describe('with ACLs enabled', () => {
     cluster = await Cluster.start({ token: master });
     addresses = cluster.members.flatMap(({ url }) => ['--address', url]);
     await writeFile(path, await limitedToken(cluster, master), { mode: 0o600 });
-    await looksUntil(cluster, 'health', ({ kind }) => kind === 'healthy');
+    await observeUntil(cluster, 'health', ({ kind }) => kind === 'healthy');
   });
   afterAll(async () => {
     await cluster[Symbol.asyncDispose]();

@@ -1,5 +1,5 @@
 import { MemberRefused } from '@moult/member-probe';
-import type { MemberRequest, Heard } from '@moult/member-probe/internal';
+import type { MemberRequest, RefusalCause } from '@moult/member-probe/internal';
 
 /** An error response from a Consul agent. */
 export class ConsulRefused extends MemberRefused {
@@ -12,7 +12,7 @@ export class ConsulRefused extends MemberRefused {
     this.status = status;
   }
 
-  override get heard(): Heard | undefined {
+  override get heard(): RefusalCause | undefined {
     return this.status === 401 || this.status === 403 ? 'no-rights' : undefined;
   }
 }

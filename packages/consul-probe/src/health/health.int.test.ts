@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Cluster } from '../test-support/cluster.js';
-import { looksUntil } from '../test-support/observe-health.js';
+import { observeUntil } from '../test-support/observe-health.js';
 import { readSentinel, writeSentinel } from '../sentinel/sentinel.js';
 import { defaultBounds } from './health.js';
 
@@ -12,7 +12,7 @@ describe('the health of a real cluster', () => {
   afterAll(() => cluster[Symbol.asyncDispose]());
 
   it('is good once autopilot’s report has caught up', async () => {
-    const health = (await looksUntil(cluster, 'health', ({ kind }) => kind === 'healthy')).at(-1);
+    const health = (await observeUntil(cluster, 'health', ({ kind }) => kind === 'healthy')).at(-1);
     expect(health).toMatchObject({ failureTolerance: 1, healthyVoters: 3, versions: ['1.8.7'] });
   });
 
@@ -21,11 +21,11 @@ describe('the health of a real cluster', () => {
     const leader = await cluster.leader();
     if (follower === undefined) throw new Error('a follower was expected');
     await follower.kill();
-    const away = (await looksUntil(cluster, 'an absence', ({ kind }) => kind === 'unhealthy')).at(-1);
+    const away = (await observeUntil(cluster, 'an absence', ({ kind }) => kind === 'unhealthy')).at(-1);
     expect(away).toMatchObject({ healthyVoters: 2, failureTolerance: 0, leader: leader.spec.node });
     for (let at = 0; at < 300; at += 1) await leader.client.writeKey({ key: 'lag', value: String(at) });
     await follower.startAgain();
-    const back = await looksUntil(cluster, 'health', ({ kind }) => kind === 'healthy');
+    const back = await observeUntil(cluster, 'health', ({ kind }) => kind === 'healthy');
     const own = back.flatMap(({ members }) => members.filter(({ member }) => member === follower.spec.node));
     for (const { kind, numbers } of own) {
       if (kind === 'healthy') expect(numbers?.lag).toBeLessThanOrEqual(defaultBounds.maxLag);
@@ -37,7 +37,7 @@ describe('the health of a real cluster', () => {
     if (follower === undefined) throw new Error('a follower was expected');
     await follower.pause();
     try {
-      const [health] = await looksUntil(cluster, 'a look', () => true);
+      const [health] = await observeUntil(cluster, 'a look', () => true);
       expect(health?.members.find(({ label }) => label === follower.url)).toMatchObject({
         kind: 'unknown',
         numbers: null,
@@ -46,14 +46,14 @@ describe('the health of a real cluster', () => {
     } finally {
       await follower.unpause();
     }
-    await looksUntil(cluster, 'health', ({ kind }) => kind === 'healthy');
+    await observeUntil(cluster, 'health', ({ kind }) => kind === 'healthy');
   });
 
   it('after the leader was killed goes on in a higher term under another leader', async () => {
-    const before = (await looksUntil(cluster, 'a look', () => true)).at(-1);
+    const before = (await observeUntil(cluster, 'a look', () => true)).at(-1);
     const leader = await cluster.leader();
     await leader.kill();
-    const observations = await looksUntil(
+    const observations = await observeUntil(
       cluster,
       'another leader',
       ({ leader: name, healthyVoters }) => name !== null && name !== leader.spec.node && healthyVoters === 2,
@@ -61,7 +61,7 @@ describe('the health of a real cluster', () => {
     expect(observations.every(({ kind }) => kind === 'unhealthy')).toBe(true);
     expect(observations.at(-1)?.term).toBeGreaterThan(before?.term ?? 0);
     await leader.startAgain();
-    await looksUntil(cluster, 'health', ({ kind }) => kind === 'healthy');
+    await observeUntil(cluster, 'health', ({ kind }) => kind === 'healthy');
   });
 
   it('is good again after a member’s instance was replaced, with its id, its vote and its data', async () => {
@@ -72,7 +72,7 @@ describe('the health of a real cluster', () => {
     if (written.kind !== 'written') throw new Error(written.because);
     const { nodeId } = await follower.client.agentSelf();
     await follower.replace();
-    const observations = await looksUntil(cluster, 'health', ({ kind }) => kind === 'healthy');
+    const observations = await observeUntil(cluster, 'health', ({ kind }) => kind === 'healthy');
     expect(observations.at(-1)).toMatchObject({ healthyVoters: 3, voters: { length: 3 } });
     expect((await follower.client.agentSelf()).nodeId).toBe(nodeId);
     expect(await readSentinel(follower.client, written.sentinel)).toEqual({ kind: 'readable' });

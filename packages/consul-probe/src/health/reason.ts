@@ -5,7 +5,7 @@ import {
   type MemberReason as CommonMemberReason,
   memberWords,
   toProblems,
-  type Words,
+  type Descriptions,
 } from '@moult/member-probe/internal';
 import type { MemberProblem } from '@moult/rolling-upgrade/internal';
 
@@ -29,7 +29,7 @@ export type ClusterReason =
   | { readonly kind: 'autopilot-doubts'; readonly from: string; readonly servers: readonly string[] }
   | { readonly kind: 'autopilot-unread'; readonly because: string };
 
-const words: Words<MemberReason> = {
+const words: Descriptions<MemberReason> = {
   ...memberWords,
   'not-a-server': () => 'is a client agent, not a server',
   'no-role': ({ state }) => `is ${state} in raft, neither leader nor follower`,
@@ -54,7 +54,7 @@ export function classifyReasons(reasons: readonly MemberReason[] = []): readonly
   return toProblems(reasons, describeMemberReason, { 'no-role': 'no-quorum', 'leader-unheard': 'no-quorum' });
 }
 
-const ofCluster: Words<ClusterReason> = {
+const ofCluster: Descriptions<ClusterReason> = {
   ...clusterWords,
   member: ({ member, reason }) => `${member} ${describeMemberReason(reason)}`,
   'unasked-voter': ({ node, address }) => `${node} (${address}) is a voter but was not queried`,

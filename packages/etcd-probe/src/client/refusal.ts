@@ -1,5 +1,5 @@
 import { MemberRefused } from '@moult/member-probe';
-import type { MemberRequest, Heard } from '@moult/member-probe/internal';
+import type { MemberRequest, RefusalCause } from '@moult/member-probe/internal';
 import { tryParseJson } from '@moult/service';
 import { z } from 'zod';
 
@@ -31,7 +31,7 @@ export class EtcdRefused extends MemberRefused {
     this.code = code;
   }
 
-  override get heard(): Heard | undefined {
+  override get heard(): RefusalCause | undefined {
     if (/not supported for learner/.test(this.says)) return 'learner';
     const isOfRights = this.code === grpcCodes.permissionDenied || this.code === grpcCodes.unauthenticated;
     // With authentication enabled, etcd reports a missing login as an invalid argument.

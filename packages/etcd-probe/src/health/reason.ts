@@ -1,12 +1,12 @@
 import {
-  type AskedTwice,
+  type DuplicateMember,
   type ClusterReason as CommonClusterReason,
   clusterWords,
   describeBy,
   type MemberReason as CommonMemberReason,
   memberWords,
   toProblems,
-  type Words,
+  type Descriptions,
 } from '@moult/member-probe/internal';
 import type { MemberProblem, Remedy } from '@moult/rolling-upgrade/internal';
 import { type EtcdctlAccess, logins } from './etcdctl.js';
@@ -28,7 +28,7 @@ export type ClusterReason =
   | { readonly kind: 'member'; readonly member: string; readonly reason: MemberReason }
   | { readonly kind: 'unasked-voter'; readonly member: string; readonly address: string }
   | { readonly kind: 'never-started'; readonly id: string; readonly address: string }
-  | AskedTwice
+  | DuplicateMember
   | UnequalHashes;
 
 /** Members whose data differs at one revision. It is unknown which of them is wrong. */
@@ -38,7 +38,7 @@ export interface UnequalHashes {
   readonly hashes: readonly { readonly member: string; readonly hash: number }[];
 }
 
-const words: Words<MemberReason> = {
+const words: Descriptions<MemberReason> = {
   ...memberWords,
   'other-cluster': ({ id, most }) => `belongs to the cluster ${id}, the others to ${most}`,
   learner: () => 'is a learner and has no vote',
@@ -79,7 +79,7 @@ function adviseRemoval(memberId: string, access: EtcdctlAccess): Remedy {
   };
 }
 
-const ofCluster: Words<ClusterReason> = {
+const ofCluster: Descriptions<ClusterReason> = {
   ...clusterWords,
   member: ({ member, reason }) => `${member} ${describeMemberReason(reason)}`,
   'unasked-voter': ({ member, address }) => `${member} (${address}) is a voter but was not queried`,

@@ -1,7 +1,7 @@
 /** The result of checking one requirement. If it is not fully met, `type` is the command that fixes it. */
-export type Finding = Said & (Works | Lacks);
+export type Finding = FindingText & (Works | Lacks);
 
-interface Said {
+interface FindingText {
   readonly check: string;
   readonly says: string;
 }

@@ -6,7 +6,7 @@ import type { Snapshot, Volume } from '../model/volume.js';
 import {
   checkRatios,
   volumeSettings,
-  type AskedSettings,
+  type RequestedSettings,
   type SettingsSource,
   type VolumeSettings,
 } from '../model/volume-settings.js';
@@ -119,7 +119,7 @@ function sizeOf(device: string, snapshotId: string, { asked, snapshot, base }: S
 function performance(
   ebs: Ebs,
   base: ImageDevice | undefined,
-): Pick<AskedSettings, 'type' | 'iops' | 'throughput'> {
+): Pick<RequestedSettings, 'type' | 'iops' | 'throughput'> {
   const type = ebs.VolumeType ?? base?.type;
   const same = type === base?.type ? base : undefined;
   return { type, iops: ebs.Iops ?? same?.iops, throughput: ebs.Throughput ?? same?.throughput };

@@ -62,7 +62,7 @@ export function createMembers(bridge: string, telling: Telling): Members {
     spread: async () => {
       const all = holders(members.values());
       const told = [...members].map(async ([id, one]) =>
-        members.set(id, await informed([id, one], all, telling)),
+        members.set(id, await updateNeighbours([id, one], all, telling)),
       );
       await Promise.all([tellHost(all), ...told]);
     },
@@ -76,7 +76,7 @@ function holders(members: Iterable<Member>): Holders {
   return new Map(pairs);
 }
 
-async function informed(
+async function updateNeighbours(
   [id, member]: readonly [string, Member],
   all: Holders,
   { router, keep }: Telling,

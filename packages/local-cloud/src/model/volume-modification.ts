@@ -15,7 +15,7 @@ export interface VolumeModification {
 }
 
 /** The requested changes to a volume; sizes in GiB, throughput in MiB/s. */
-export interface AskedChange {
+export interface RequestedChange {
   readonly sizeGiB?: number | undefined;
   readonly type?: string | undefined;
   readonly iops?: number | undefined;
@@ -35,7 +35,7 @@ const withinMs = 24 * 60 * 60 * 1000;
  */
 export function planModification(
   volume: Volume,
-  asked: AskedChange,
+  asked: RequestedChange,
   { earlier, now }: { readonly earlier: VolumeModification | undefined; readonly now: number },
 ): VolumeModification {
   if (volume.state !== 'available' && volume.state !== 'in-use') {
@@ -65,7 +65,7 @@ export function planModification(
   };
 }
 
-function targetOf(volume: Volume, asked: AskedChange): VolumeSettings {
+function targetOf(volume: Volume, asked: RequestedChange): VolumeSettings {
   if (Object.values(asked).every((value) => value === undefined)) {
     throw new ApiError(
       'MissingParameter',

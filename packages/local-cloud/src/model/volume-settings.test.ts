@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { ApiError } from '../protocol/error.js';
-import { volumeSettings, volumeTypes, type AskedSettings } from './volume-settings.js';
+import { volumeSettings, volumeTypes, type RequestedSettings } from './volume-settings.js';
 
-function refusal(asked: AskedSettings): string {
+function refusal(asked: RequestedSettings): string {
   try {
     volumeSettings(asked);
     return '';

@@ -2,7 +2,7 @@ import { ApiError, invalidValue } from '../protocol/error.js';
 import type { Volume } from './volume.js';
 
 /** The requested settings of a volume; sizes in GiB, throughput in MiB/s. */
-export interface AskedSettings {
+export interface RequestedSettings {
   readonly type?: string | undefined;
   readonly sizeGiB: number;
   readonly iops?: number | undefined;
@@ -59,7 +59,7 @@ const rules: Readonly<Record<VolumeType, TypeRules>> = {
  * https://github.com/kubernetes-sigs/aws-ebs-csi-driver/issues/766, https://github.com/aws/aws-parallelcluster/issues/3951 and
  * https://github.com/keithvassallomt/parsec-aws-automation/issues/12
  */
-export function volumeSettings(asked: AskedSettings, source?: SettingsSource): VolumeSettings {
+export function volumeSettings(asked: RequestedSettings, source?: SettingsSource): VolumeSettings {
   const type = volumeTypes.find((known) => known === (asked.type ?? 'gp2'));
   if (type === undefined) throw invalidValue('VolumeType', asked.type ?? '');
   checkSize(type, asked.sizeGiB);

@@ -5,5 +5,5 @@ import parse from 'parse-duration';
  * https://pkg.go.dev/time#ParseDuration
  */
 export function goDurationMs(text: string): number | null {
-  return /^(0|-?(\d+(\.\d+)?(ns|us|µs|μs|ms|s|m|h))+)$/.test(text) ? parse(text) : null;
+  return /^(0|-?(\d+(\.\d+)?(ns|us|µs|ms|s|m|h))+)$/.test(text) ? parse(text) : null;
 }

@@ -29,13 +29,13 @@ export class MemberSilent extends Error {
 }
 
 /** Why a reachable member did not report its state. `no-rights`: it denied access. `learner`: it is not a voter yet and serves few requests. */
-export type Heard = 'no-rights' | 'learner';
+export type RefusalCause = 'no-rights' | 'learner';
 
 /** A member whose state could not be read, with the reason. */
 export interface Silence {
   readonly kind: 'silent';
   readonly because: string;
-  readonly heard?: Heard;
+  readonly heard?: RefusalCause;
 }
 
 /** An error response from a member. Each service subclasses it to add its error code. */
@@ -58,7 +58,7 @@ export class MemberRefused extends Error {
   }
 
   /** Whether the member refused because it denied access or because it is a non-voting learner; undefined otherwise. Subclasses override it. */
-  get heard(): Heard | undefined {
+  get heard(): RefusalCause | undefined {
     return undefined;
   }
 }

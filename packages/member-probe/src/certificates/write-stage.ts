@@ -39,7 +39,10 @@ export async function writeStage(
     return 'unchanged';
   }
   const { names, bundles } = set;
-  const sets = { before: await copyOf(store, 'before', names), after: await copyOf(store, 'after', names) };
+  const sets = {
+    before: await readCopy(store, 'before', names),
+    after: await readCopy(store, 'after', names),
+  };
   for (const [name, text] of secretsAt(to, sets, bundles)) await store.replace(name, text);
   return 'changed';
 }
@@ -58,7 +61,7 @@ async function prepare(store: RenewableSecrets, set: RenewedSet): Promise<void> 
   for (const [name, text] of wanted) await store.replace(name, text);
 }
 
-async function copyOf(
+async function readCopy(
   store: RenewableSecrets,
   which: keyof typeof copies,
   names: readonly string[],

@@ -7,7 +7,7 @@ interface Leading {
 }
 
 /** The leader's node and client, and its own report. */
-export type LeaderFound<Client, Said extends Leading> = Said & {
+export type LeaderFound<Client, Report extends Leading> = Report & {
   readonly node: string;
   readonly client: Client;
 };

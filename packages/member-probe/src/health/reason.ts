@@ -1,5 +1,5 @@
 import { quorumOf } from '@moult/rolling-upgrade/internal';
-import type { Heard, Silence } from '../ask/errors.js';
+import type { RefusalCause, Silence } from '../ask/errors.js';
 
 /** Why a member of any quorum service does not count as healthy, with the numbers that decided it. */
 export type MemberReason =
@@ -18,17 +18,17 @@ export type ClusterReason =
   | { readonly kind: 'nobody-asked' };
 
 /** For each kind of reason, a function that describes it as a phrase without a full stop. */
-export type Words<Reason extends { readonly kind: string }> = {
+export type Descriptions<Reason extends { readonly kind: string }> = {
   readonly [Kind in Reason['kind']]: (reason: Extract<Reason, { readonly kind: Kind }>) => string;
 };
 
-const refusalDescriptions: Readonly<Record<Heard, string>> = {
+const refusalDescriptions: Readonly<Record<RefusalCause, string>> = {
   'no-rights': 'answers, but refuses requests',
   learner: 'is a learner, which has no vote; promote it or remove it',
 };
 
 /** The descriptions of the common reasons about a member. */
-export const memberWords: Words<MemberReason> = {
+export const memberWords: Descriptions<MemberReason> = {
   silent: ({ because, heard }) =>
     `${heard === undefined ? 'does not answer' : refusalDescriptions[heard]}: ${because}`,
   'old-evidence': ({ ageMs, allowedMs }) =>
@@ -40,7 +40,7 @@ export const memberWords: Words<MemberReason> = {
 };
 
 /** The descriptions of the common reasons about a cluster. */
-export const clusterWords: Words<ClusterReason> = {
+export const clusterWords: Descriptions<ClusterReason> = {
   'voters-unknown': () => 'no member reports the list of voters',
   'no-quorum': ({ healthy, needed }) =>
     `${String(healthy)} healthy voters, ${String(needed)} needed for a quorum`,
@@ -51,7 +51,7 @@ export const clusterWords: Words<ClusterReason> = {
 
 /** Describes a reason with the function for its kind. */
 export function describeBy<Reason extends { readonly kind: string }>(
-  words: Words<Reason>,
+  words: Descriptions<Reason>,
   reason: Reason,
 ): string {
   // The cast is safe: `words` pairs each kind of reason with a function for that kind, but TypeScript cannot follow that through a lookup.

@@ -1,5 +1,5 @@
 import { MemberRefused } from '@moult/member-probe';
-import type { MemberRequest, Heard } from '@moult/member-probe/internal';
+import type { MemberRequest, RefusalCause } from '@moult/member-probe/internal';
 
 /** The error codes that Moult acts on: https://www.mongodb.com/docs/manual/reference/error-codes/ */
 export const codes = {
@@ -23,7 +23,7 @@ export class MongoRefused extends MemberRefused {
     this.code = code;
   }
 
-  override get heard(): Heard | undefined {
+  override get heard(): RefusalCause | undefined {
     return this.code === codes.unauthorized || this.code === codes.authenticationFailed
       ? 'no-rights'
       : undefined;

@@ -14,6 +14,7 @@ import type { Config } from '../config/config.js';
 import { nameFlagAndVariable } from '../config/sources.js';
 import { type KeyFile, readKeyFile } from './key-file.js';
 import { readSshKeyPaths } from './ssh-config.js';
+import { formatAwsCommand } from '../render/aws-command.js';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -33,7 +34,10 @@ export async function loginFor(
       'key-pair-not-found',
       1,
       `EC2 has no key pair ${config.keyPair} in this region.`,
-      `aws ec2 import-key-pair --key-name ${shellWord(config.keyPair)} --public-key-material fileb://KEY.pub`,
+      formatAwsCommand(
+        await clients.ec2Reads.config.region(),
+        `ec2 import-key-pair --key-name ${shellWord(config.keyPair)} --public-key-material fileb://KEY.pub`,
+      ),
     );
   }
   return loginWith({ keyPair: config.keyPair, publicKey: pair.publicKey }, file, environment);

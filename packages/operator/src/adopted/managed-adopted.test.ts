@@ -93,7 +93,7 @@ test('a resumed run is verified too, and its report keeps the state from before 
   const readStopRequest = () => (stopped.length > 0 ? 'now' : 'none');
   const account = {
     ...session.account,
-    interrupts: { ...session.account.interrupts, wish: readStopRequest },
+    interrupts: { ...session.account.interrupts, readStopRequest },
   } as const;
   expect(await upgrade({ ...world, session: { ...session, account } })).toBe(130);
   const situations: string[] = [];
@@ -118,7 +118,7 @@ test.each([
     const readStopRequest = () => (world.stopped.length > 0 ? 'safe-point' : 'none');
     const account = {
       ...session.account,
-      interrupts: { ...session.account.interrupts, wish: readStopRequest },
+      interrupts: { ...session.account.interrupts, readStopRequest },
     } as const;
     await upgrade({ ...world, session: { ...session, account } });
     expect((await reportOf(world)).observed?.images.map(({ after }) => after)).toEqual([

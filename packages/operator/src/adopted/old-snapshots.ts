@@ -8,6 +8,7 @@ import type { KnownRoot } from '@moult/rolling-upgrade/internal';
 import { prunableSnapshots } from '../rollout/prunable-snapshots.js';
 import type { Account } from './cluster/account.js';
 import type { AdoptedCluster } from './cluster/record.js';
+import { formatAwsCommand } from '../render/aws-command.js';
 
 /** The volume snapshots that upgrades of an adopted cluster took for rollback. */
 export function listUpgradeSnapshots(
@@ -56,7 +57,7 @@ export async function leaveSnapshots(
   if (all.length === 0) return;
   const ids = all.map(({ id }) => id);
   account.say(`snapshots from before upgrades remain, and Moult will not remove them: ${ids.join(', ')}`);
-  account.say(`to remove them: aws ec2 delete-snapshot --snapshot-id ID`);
+  account.say(`to remove them: ${formatAwsCommand(account.region, 'ec2 delete-snapshot --snapshot-id ID')}`);
 }
 
 async function removeAll({ clients, say }: Account, snapshots: readonly KeptSnapshot[]): Promise<void> {

@@ -55,7 +55,7 @@ async function createWorld() {
     const { interrupts } = session.account;
     const before = world.stopped.length;
     const readStopRequest = () => (world.stopped.length > before ? 'safe-point' : 'none');
-    Object.assign(session.account, { interrupts: { ...interrupts, wish: readStopRequest } });
+    Object.assign(session.account, { interrupts: { ...interrupts, readStopRequest } });
     await command();
     Object.assign(session.account, { interrupts });
     await controlRun(await managedOf(session), { kind: 'abort', because: 'test' });

@@ -18,6 +18,7 @@ import { shellWord } from '../render/shell-word.js';
 import type { Account } from './cluster/account.js';
 import { type AdoptedCluster, adoptedPlace } from './cluster/record.js';
 import { groupsOf, markHealthyCommand } from './group-blockers.js';
+import { formatAwsCommand } from '../render/aws-command.js';
 
 /** An entry of `held-groups.json`, the list of Auto Scaling processes that Moult has suspended. */
 interface NotedGroup extends SuspendedGroup {
@@ -143,7 +144,7 @@ export async function resumeGroups(
     if (!(await wait(verdictSeconds, 'for the health checks of Auto Scaling'))) return;
   }
   const groups = await client.describe(names);
-  refuseUnhealthy(groups, cluster, noted);
+  refuseUnhealthy(groups, cluster, noted, account.region);
   // Resumes only the groups that still exist, because one may have been deleted since it was suspended.
   await client.letGo(noted.filter(({ name }) => groups.some((group) => group.name === name)));
   await removeObject(account.clients.s3, noteAt(account, cluster));
@@ -164,6 +165,7 @@ function refuseUnhealthy(
   groups: readonly ScalingGroupState[],
   { nodes }: AdoptedCluster,
   noted: readonly SuspendedGroup[],
+  region: string,
 ): void {
   const lines = noted.flatMap(({ name, processes }) => {
     const instances = groups.find((group) => group.name === name)?.instances ?? [];
@@ -174,8 +176,8 @@ function refuseUnhealthy(
     return [
       `The Auto Scaling group ${name} stays suspended: it has marked ${marked.map((node) => node.name).join(', ')} as unhealthy, and would terminate them.`,
       'Fix their health checks, mark them as healthy, and run this command again:',
-      ...marked.map(({ instance }) => `    ${markHealthyCommand(instance)}`),
-      `To have them replaced instead: aws autoscaling resume-processes --auto-scaling-group-name ${shellWord(name)} --scaling-processes ${processes.join(' ')}`,
+      ...marked.map(({ instance }) => `    ${markHealthyCommand(instance, region)}`),
+      `To have them replaced instead: ${formatAwsCommand(region, `autoscaling resume-processes --auto-scaling-group-name ${shellWord(name)} --scaling-processes ${processes.join(' ')}`)}`,
     ];
   });
   if (lines.length > 0) throw CommandFailed.of('member-unhealthy', 3, lines);

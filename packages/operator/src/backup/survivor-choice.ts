@@ -139,7 +139,7 @@ function comparePositions(one: LogPosition, other: LogPosition): number {
 
 /** Safety rule: the most advanced survivor is chosen only if every survivor was read, and no backup is ahead of it. Pure. */
 function chooseSurvivor(
-  { hints, release }: Pick<ClusterSession, 'release' | 'hints'>,
+  { hints }: Pick<ClusterSession, 'hints'>,
   readings: readonly Reading[],
   backups: readonly BackupManifest[],
 ): Member {
@@ -153,11 +153,6 @@ function chooseSurvivor(
   );
   const ahead = backups.findLast(({ position = [] }) => comparePositions(position, best?.position ?? []) > 0);
   if (best !== undefined && unread.length === 0 && ahead === undefined) return best.member;
-  // An online loader needs healthy members, so its cluster is created again.
-  const recreate =
-    requireCapability(release.service, 'backup').loader.kind === 'online'
-      ? `, then ${hints.other('destroy')}`
-      : '';
   throw CommandFailed.of('restore-unfinished', 3, [
     ...unread,
     ...(ahead === undefined
@@ -165,7 +160,7 @@ function chooseSurvivor(
       : [`Backup ${ahead.id} loses fewer writes than any survivor that was read.`]),
     'Decide which source to use. No data has been replaced.',
     ...(unread.length === 0 ? [] : [`  To read the survivors again: ${hints.other('restore')}`]),
-    `  To use a backup: ${hints.other('restore', '--abandon')}${recreate}, then ${hints.other('restore', ahead?.id)}`,
+    `  To use a backup: ${hints.other('restore', '--abandon')}, then ${hints.other('restore', ahead?.id)}`,
     ...(best === undefined
       ? []
       : [`  To use ${best.member.name}: ${hints.other('restore', `--from-survivor ${best.member.name}`)}`]),

@@ -75,10 +75,10 @@ test('close stops a running command at its safe point, waits for it, and refuses
   let closed: Promise<unknown> | undefined;
   const running = runner.run('apply', {}, async ({ frontend }) => {
     using interrupts = frontend.openInterrupts(frontend.say);
-    order.push(interrupts.wish());
+    order.push(interrupts.readStopRequest());
     closed = runner.close().then(() => order.push('closed'));
     await new Promise((done) => setImmediate(done));
-    order.push(interrupts.wish());
+    order.push(interrupts.readStopRequest());
     reportOutcome({ say: frontend.say, frontend }, { lines: [], reasons: ['interrupted'] });
     return 130;
   });
@@ -100,7 +100,7 @@ test('a failure of the front end stops a command at its safe point, and becomes 
   const running = runner.run('apply', {}, ({ frontend }) => {
     using interrupts = frontend.openInterrupts(frontend.say);
     frontend.say('a node is down');
-    stopRequests.push(interrupts.wish());
+    stopRequests.push(interrupts.readStopRequest());
     return Promise.resolve(130);
   });
   await expect(running).rejects.toMatchObject({ name: 'ClusterError', cause });

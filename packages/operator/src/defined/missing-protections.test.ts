@@ -57,7 +57,9 @@ test('each protection is judged by itself, and one of the service comes with its
   expect(await readWarnings(answers, ['/usr/lib/moult/deny-role'], true)).toEqual([
     expect.stringMatching(/^On a, .*IAM role/),
     expect.stringMatching(/^On b, .*security updates/),
-    expect.stringMatching(/^On a, b, .*health check.*--name \/moult\/\S+\/server-registration --value deny$/),
+    expect.stringMatching(
+      /^On a, b, .*health check.*--name \/moult\/\S+\/server-registration --value deny --region \S+$/,
+    ),
     expect.stringMatching(/build .*--refresh$/),
   ]);
 });

@@ -5,6 +5,7 @@ import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { openObservedCluster } from '../provisioned/rollout/open-run.js';
 import { type ClusterSession, secretsOf } from '../provisioned/session/cluster-session.js';
 import type { DefinedCluster } from './context.js';
+import { formatAwsCommand } from '../render/aws-command.js';
 
 type Cluster = Pick<DefinedCluster, 'hints' | 'invocation' | 'service'>;
 
@@ -110,7 +111,10 @@ function listImageProtections(paths: readonly string[]): readonly Protection[] {
 function listServiceProtections(service: Cluster['service'], session: ClusterSession): readonly Protection[] {
   return (service.provisioning?.protections ?? []).map(({ test, risk, condition, secret }) => {
     const name = `${secretsOf(session).nodes.path}/${secret.name}`;
-    const store = `aws ssm put-parameter --overwrite --type SecureString --name ${name} --value ${secret.value}`;
+    const store = formatAwsCommand(
+      session.config.region,
+      `ssm put-parameter --overwrite --type SecureString --name ${name} --value ${secret.value}`,
+    );
     return { test, risk, preparation: `${condition}, first run: ${store}` };
   });
 }

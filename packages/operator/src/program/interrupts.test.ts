@@ -10,7 +10,7 @@ test('the first interrupt stops at a named safe point, the second immediately, a
   );
   const applying = (): Promise<void> => {
     interrupts.heard();
-    expect(interrupts.wish()).toBe('safe-point');
+    expect(interrupts.readStopRequest()).toBe('safe-point');
     expect([interrupts.first.aborted, interrupts.second.aborted]).toEqual([true, false]);
     return Promise.resolve();
   };
@@ -18,7 +18,7 @@ test('the first interrupt stops at a named safe point, the second immediately, a
     interrupts.until('when Terraform has applied its plan', applying),
   );
   interrupts.heard();
-  expect(interrupts.wish()).toBe('now');
+  expect(interrupts.readStopRequest()).toBe('now');
   expect(interrupts.second.aborted).toBe(true);
   interrupts.heard();
   expect(said).toEqual([
@@ -47,11 +47,11 @@ test('one Ctrl-C that is delivered twice, as under npx, counts once; a later one
   interrupts.heard();
   now = 20;
   interrupts.heard();
-  expect(interrupts.wish()).toBe('safe-point');
+  expect(interrupts.readStopRequest()).toBe('safe-point');
   now = 900;
   interrupts.heard();
   now = 910;
   interrupts.heard();
-  expect(interrupts.wish()).toBe('now');
+  expect(interrupts.readStopRequest()).toBe('now');
   expect(said.map((line) => line.split(' ').slice(0, 2).join(' '))).toEqual(['stopping at', 'stopping now:']);
 });

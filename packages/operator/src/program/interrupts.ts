@@ -3,7 +3,7 @@ import type { StopSignal } from '@moult/rolling-upgrade/internal';
 
 /** The operator's stop requests: the first stops at the next safe point, the second immediately. */
 export interface Interrupts extends Disposable {
-  wish(): ReturnType<StopSignal['wish']>;
+  readStopRequest(): ReturnType<StopSignal['wish']>;
   /** Aborts on the first request. For work that is safe to stop at any time, such as planning. */
   readonly first: AbortSignal;
   /** Aborts on the second request. */
@@ -16,7 +16,7 @@ export interface Interrupts extends Disposable {
 export function neverInterrupted(): Interrupts {
   const { signal } = new AbortController();
   return {
-    wish: () => 'none',
+    readStopRequest: () => 'none',
     first: signal,
     second: signal,
     until: (_, work) => work(),
@@ -32,7 +32,7 @@ export function onAbort(signal: AbortSignal): Interrupts {
   signal.addEventListener('abort', stop);
   return {
     ...neverInterrupted(),
-    wish: () => (first.signal.aborted ? 'safe-point' : 'none'),
+    readStopRequest: () => (first.signal.aborted ? 'safe-point' : 'none'),
     first: first.signal,
     [Symbol.dispose]: () => signal.removeEventListener('abort', stop),
   };
@@ -67,7 +67,7 @@ export function createInterrupts(
   };
   return {
     heard: deduplicateStopSignals(onStopRequest, now),
-    wish: () => (second.signal.aborted ? 'now' : first.signal.aborted ? 'safe-point' : 'none'),
+    readStopRequest: () => (second.signal.aborted ? 'now' : first.signal.aborted ? 'safe-point' : 'none'),
     first: first.signal,
     second: second.signal,
     until: async (safePoint, work) => {

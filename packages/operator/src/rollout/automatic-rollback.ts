@@ -6,7 +6,9 @@ import type { ManagedCluster } from './managed-cluster.js';
 
 /** Whether a check has paused a run and requested its rollback. Always false after an interrupt, so that the operator decides. */
 export function isRollbackDue({ runner }: ManagedCluster, end: RunEnd): end is RunEnd & { kind: 'paused' } {
-  return end.kind === 'paused' && end.check?.rollback === true && runner.interrupts.wish() === 'none';
+  return (
+    end.kind === 'paused' && end.check?.rollback === true && runner.interrupts.readStopRequest() === 'none'
+  );
 }
 
 /** Rolls back after a firing alarm. Returns null if the rollback is refused, which leaves the run paused. */

@@ -88,7 +88,7 @@ test('an automatic rollback exits with 3, and a refused one leaves the run pause
 test('no automatic rollback starts after Ctrl-C', async () => {
   const managed = await (await cluster()).read(canary);
   const end = { kind: 'paused', because: '', check: { name: 'alarms', at: 'bake', rollback: true } } as const;
-  const interrupts = { ...managed.runner.interrupts, wish: () => 'safe-point' as const };
+  const interrupts = { ...managed.runner.interrupts, readStopRequest: () => 'safe-point' as const };
   expect(isRollbackDue(managed, end)).toBe(true);
   expect(isRollbackDue({ ...managed, runner: { ...managed.runner, interrupts } }, end)).toBe(false);
 });

@@ -94,7 +94,12 @@ async function runEngine(
   const { plan, journal } = what;
   const events = run(
     { ...ports, journal: journal ?? ports.journal, checks: checksFor(runner, what) },
-    { plan: journal === undefined ? null : plan, holder, stop: interrupts, leaseMs: plan.settings.leaseMs },
+    {
+      plan: journal === undefined ? null : plan,
+      holder,
+      stop: { wish: () => interrupts.readStopRequest() },
+      leaseMs: plan.settings.leaseMs,
+    },
   );
   if (journal === undefined) await raiseToConfiguredMemberMs(runner, ports, plan);
   const notices = new RunNotices(plan, runner.hints);

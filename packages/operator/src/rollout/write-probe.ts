@@ -10,7 +10,7 @@ import {
   ownDelayLine,
   resolutionLine,
   writesSummaryLine,
-  type WritesSaid,
+  type ReportedWrites,
 } from './writes-line.js';
 
 /** The interval between test writes (ms). Two writes per second detect a gap of half a second, and add negligible load. */
@@ -89,7 +89,7 @@ async function writeUntil(
   watched: Watched,
 ): Promise<number> {
   const clock = watched.pace ?? performance;
-  let said: WritesSaid = 'nothing';
+  let said: ReportedWrites = 'nothing';
   let longest = { gapMs: 0, ownMs: 0 };
   let previous = { acknowledged: 0, gapStart: clock.now() };
   const review = (): void => {

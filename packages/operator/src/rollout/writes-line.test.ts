@@ -1,7 +1,7 @@
 import type { Writes } from '@moult/consul-probe/internal';
 import { expect, test } from 'vitest';
 import { retryingWriter } from './write-probe.js';
-import { lineOnChange, writesSummaryLine, type WritesSaid } from './writes-line.js';
+import { lineOnChange, writesSummaryLine, type ReportedWrites } from './writes-line.js';
 
 const writes = (acknowledged: number, sinceMs: number, longestGapMs = sinceMs): Writes => ({
   kind: 'tried',
@@ -14,7 +14,7 @@ const writes = (acknowledged: number, sinceMs: number, longestGapMs = sinceMs): 
 
 test('a gap in the writes is reported once when it grows long, and again when it ends', () => {
   const seen = [writes(0, 400), writes(1, 10), writes(2, 20), writes(2, 2_600), writes(2, 3_100)];
-  let said: WritesSaid = 'nothing';
+  let said: ReportedWrites = 'nothing';
   const lines = [...seen, writes(3, 5, 11_500), writes(4, 5, 11_500)].map((one) => {
     const told = lineOnChange(said, one, { gapMs: 3_400 });
     said = told.said;

@@ -2,7 +2,7 @@ import type { Writes } from '@moult/member-probe/internal';
 import { secondsText } from '@moult/rolling-upgrade/internal';
 
 /** The write availability that was last reported. */
-export type WritesSaid = 'nothing' | 'taken' | 'not-taken';
+export type ReportedWrites = 'nothing' | 'taken' | 'not-taken';
 
 /** A gap between acknowledged writes is reported if it is longer than this (ms). One failing member causes a shorter delay. */
 const reportedGapMs = 2_500;
@@ -25,10 +25,10 @@ interface Gap {
 
 /** A line for when the cluster stops or resumes accepting writes. Pure. */
 export function lineOnChange(
-  said: WritesSaid,
+  said: ReportedWrites,
   writes: Writes,
   { gapMs, travelMs = 0, ownMs = 0 }: Gap,
-): { readonly line: string | null; readonly said: WritesSaid } {
+): { readonly line: string | null; readonly said: ReportedWrites } {
   if (writes.kind === 'not-tried') return { line: null, said };
   // One write may time out at a member that is down, and the next must connect to another.
   const allowedMs = reportedGapMs + 2 * travelMs;

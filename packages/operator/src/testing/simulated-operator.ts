@@ -232,7 +232,10 @@ export class SimulatedOperator {
         if (event.kind === 'recorded' && event.entry.fact.kind === 'step-passed')
           this.onStep(event.entry.fact.step);
       },
-      openInterrupts: () => ({ ...onAbort(signal), wish: () => (signal.aborted ? 'now' : 'none') }),
+      openInterrupts: () => ({
+        ...onAbort(signal),
+        readStopRequest: () => (signal.aborted ? 'now' : 'none'),
+      }),
       terminal: (stop) => ({ ...frontend.terminal(stop), input: Readable.from([]), answers: false }),
     };
   }

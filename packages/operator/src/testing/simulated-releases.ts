@@ -97,7 +97,7 @@ export class SimulatedReleases {
       interrupts: {
         ...account.session.interrupts,
         first: signal,
-        wish: () => (signal.aborted ? 'now' : 'none'),
+        readStopRequest: () => (signal.aborted ? 'now' : 'none'),
       },
       say: (text) => {
         said.push(text);

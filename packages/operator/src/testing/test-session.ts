@@ -130,7 +130,7 @@ export function testSession(ec2: EC2Client): {
     interrupts: {
       first: new AbortController().signal,
       second: new AbortController().signal,
-      wish: () => 'none',
+      readStopRequest: () => 'none',
     },
     holder: 'ada',
     hints: commandHints('infra-v1', 'plan', 'bin'),

@@ -1,5 +1,5 @@
 import { MemberRefused } from '@moult/member-probe';
-import type { MemberRequest, Heard } from '@moult/member-probe/internal';
+import type { MemberRequest, RefusalCause } from '@moult/member-probe/internal';
 
 /** An error response from PostgreSQL. Codes: https://www.postgresql.org/docs/current/errcodes-appendix.html */
 export class PostgresRefused extends MemberRefused {
@@ -13,7 +13,7 @@ export class PostgresRefused extends MemberRefused {
   }
 
   /** SQLSTATE class 28 is failed authentication, and 42501 is a missing privilege. */
-  override get heard(): Heard | undefined {
+  override get heard(): RefusalCause | undefined {
     return this.code.startsWith('28') || this.code === '42501' ? 'no-rights' : undefined;
   }
 }
@@ -29,7 +29,7 @@ export class PatroniRefused extends MemberRefused {
     this.status = status;
   }
 
-  override get heard(): Heard | undefined {
+  override get heard(): RefusalCause | undefined {
     return this.status === 401 || this.status === 403 ? 'no-rights' : undefined;
   }
 }

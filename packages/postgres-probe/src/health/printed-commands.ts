@@ -3,13 +3,13 @@ import { quoteForShell } from '@moult/member-probe/internal';
 /** Whether Moult has created the cluster, or adopted it. */
 export type ClusterOrigin = 'adopted' | 'created';
 
-/** An adopted cluster gets the plain programs, because Moult knows neither their user nor their configuration files. */
+/** An adopted cluster gets placeholders, because Moult knows neither the programs' user nor their configuration files. */
 const programs = {
   created: {
     patronictl: 'sudo -u postgres patronictl -c /run/postgres/patroni.json',
     psql: 'sudo -u postgres psql -h /run/postgres',
   },
-  adopted: { patronictl: 'patronictl', psql: 'psql' },
+  adopted: { patronictl: 'patronictl -c PATRONI_CONFIG', psql: 'psql -U SUPERUSER' },
 } as const;
 
 /** The command line with which an operator runs `patronictl` on a node. Pure. */

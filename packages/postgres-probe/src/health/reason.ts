@@ -1,12 +1,12 @@
 import {
-  type AskedTwice,
+  type DuplicateMember,
   type ClusterReason as CommonClusterReason,
   clusterWords,
   describeBy,
   type MemberReason as CommonMemberReason,
   memberWords,
   toProblems,
-  type Words,
+  type Descriptions,
 } from '@moult/member-probe/internal';
 import type { MemberProblem } from '@moult/rolling-upgrade/internal';
 import type { PatroniStatus } from '../client/patroni.js';
@@ -31,7 +31,7 @@ export type ClusterReason =
   | CommonClusterReason
   | { readonly kind: 'member'; readonly member: string; readonly reason: MemberReason }
   | { readonly kind: 'unasked'; readonly member: string; readonly address: string }
-  | AskedTwice
+  | DuplicateMember
   | { readonly kind: 'nobody-leads' }
   | { readonly kind: 'no-synchronous-standby'; readonly strict: boolean }
   | { readonly kind: 'no-candidate' }
@@ -39,7 +39,7 @@ export type ClusterReason =
 
 const walGone = 'receives no WAL: the primary has removed the WAL that it needs';
 
-const words: Words<MemberReason> = {
+const words: Descriptions<MemberReason> = {
   ...memberWords,
   'no-leader': () => 'follows no primary',
   'old-term': ({ term, highest }) => `is on timeline ${String(term)}, the primary on ${String(highest)}`,
@@ -99,7 +99,7 @@ function isWalGone(reason: MemberReason): boolean {
   return reason.kind === 'not-streaming' && reason.log === 'gone';
 }
 
-const ofCluster: Words<ClusterReason> = {
+const ofCluster: Descriptions<ClusterReason> = {
   ...clusterWords,
   member: ({ member, reason }) => `${member} ${describeMemberReason(reason)}`,
   unasked: ({ member, address }) => `${member} (${address}) is a member but was not queried`,

@@ -1,12 +1,13 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { cleanValue } from '@moult/service/internal';
 
 const root = resolve(import.meta.dirname, '../../../..');
 
 /** The repository's root folder. Undefined in an installed package, which has no lock file. */
 export const checkout: string | undefined = existsSync(join(root, 'package-lock.json')) ? root : undefined;
 
-const givenHome = process.env['MOULT_HOME']?.trim() ?? '';
+const givenHome = cleanValue(process.env['MOULT_HOME'] ?? '');
 
 /** The project's folder for bootstrap's files. `MOULT_HOME` applies only to an installed package. */
 export const stateDir: string =

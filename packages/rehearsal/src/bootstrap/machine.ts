@@ -1,4 +1,5 @@
 import { readFile } from 'node:fs/promises';
+import { cleanValue } from '@moult/service/internal';
 import { defaultDockerSocket } from './host-support.mjs';
 import type { Machine } from './probe.js';
 
@@ -14,7 +15,7 @@ export async function readMachine(stateDir: string): Promise<Machine> {
     dockerSocket: defaultDockerSocket,
     packageLists: '/var/lib/apt/lists',
     fetch: async (url, timeoutMs) => (await import('./fetch.js')).fetchWithin(url, timeoutMs),
-    offline: process.env['MOULT_OFFLINE'] === '1',
+    offline: cleanValue(process.env['MOULT_OFFLINE'] ?? '') === '1',
     now: Date.now(),
     env: process.env,
   };

@@ -12,6 +12,7 @@ import {
   registries,
 } from '@moult/operator/internal/provider-cache';
 import { execa } from 'execa';
+import { cleanValue } from '@moult/service/internal';
 import { condaFolder, type CondaPackage, findMicromamba, installFromCondaForge } from './conda-forge.js';
 import { isReachable } from './download.js';
 import type { Found, Machine, Probe } from './probe.js';
@@ -38,7 +39,7 @@ const downloadMs = 900_000;
  * download into the user's cache, from the public registry or else from conda-forge.
  */
 export async function probeProvider(machine: Machine): Promise<Probe> {
-  const chosen = machine.env['MOULT_TF_CLI_CONFIG_FILE']?.trim() ?? '';
+  const chosen = cleanValue(machine.env['MOULT_TF_CLI_CONFIG_FILE'] ?? '');
   if (existsSync(chosen)) return found(`as ${chosen} configures`);
   const maker = (await findBinary(machine))?.maker ?? 'Terraform';
   const registry = registries[maker];

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { formatPlatform } from '@moult/operator/internal/provider-cache';
 import { execa } from 'execa';
 import { unzipSync } from 'fflate';
+import { cleanValue } from '@moult/service/internal';
 import { condaFolder, type CondaPackage, findMicromamba, installFromCondaForge } from './conda-forge.js';
 import { download, isReachable } from './download.js';
 import { findOnPath } from './on-path.js';
@@ -84,7 +85,7 @@ export async function findBinary(machine: Machine): Promise<Binary | undefined> 
   return (await findBinaries(machine)).find(isNewEnough);
 }
 
-const readChosenBinary = ({ env }: Machine): string => env['MOULT_TERRAFORM']?.trim() ?? '';
+const readChosenBinary = ({ env }: Machine): string => cleanValue(env['MOULT_TERRAFORM'] ?? '');
 
 /** The installed binaries, in order of preference. */
 async function findBinaries(machine: Machine): Promise<Binary[]> {

@@ -8,7 +8,7 @@ import type {
   TerraformChange,
 } from '@moult/report/internal';
 import type { ScriptedWorkload } from '@moult/service';
-import type { AskedSpeed } from './speed.js';
+import type { RequestedSpeed } from './speed.js';
 import type { ReadBack } from '../traffic/read-back.js';
 import type { ClientsResult } from '../clients/messages.js';
 import type { RunRead } from '../watch/journal.js';
@@ -49,6 +49,6 @@ export interface Evidence {
   readonly leadership: 'planned' | 'disturbed';
   readonly maxOutageMs: number;
   /** Which speed limits the user set explicitly. Exceeding those fails the rehearsal even if the host was overloaded. */
-  readonly asked: AskedSpeed;
+  readonly asked: RequestedSpeed;
   readonly environment: Environment;
 }

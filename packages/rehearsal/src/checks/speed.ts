@@ -5,7 +5,7 @@ import type { ClientsResult } from '../clients/messages.js';
 import { standstills } from '../traffic/observable-gaps.js';
 
 /** The speed budgets that the user set explicitly. They apply on any host; the defaults can be undecided on a busy one. */
-export interface AskedSpeed {
+export interface RequestedSpeed {
   /** Whether the user set a limit on the longest time without an acknowledged write. */
   readonly outage: boolean;
   /** Whether the user asked to enforce all other speed limits. */

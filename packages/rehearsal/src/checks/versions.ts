@@ -6,7 +6,7 @@ const path = 'members moved to the new version one by one, and none reverted';
 const spoken = 'the cluster version rose only after every member was upgraded';
 
 /** A member's reported version and cluster version (`spoken`), and the time of the response. */
-interface Said {
+interface ReportedVersion {
   readonly node: string;
   readonly at: number;
   readonly version: string;
@@ -18,7 +18,7 @@ export function versionChecks(samples: readonly QuorumSample[], to: string): rea
   // A member's versions are compared in the order of the queries, because a sample that waits for a shared call may end after later ones.
   const said = samples
     .toSorted((a, b) => a.asked - b.asked)
-    .flatMap(({ node, answered: at, answer }): Said[] =>
+    .flatMap(({ node, answered: at, answer }): ReportedVersion[] =>
       answer.kind === 'answered' ? [{ node, at, version: answer.version, spoken: answer.spoken }] : [],
     );
   const from = said[0]?.version;
@@ -27,9 +27,9 @@ export function versionChecks(samples: readonly QuorumSample[], to: string): rea
   return [pathCheck(said, from, to), ...clusterVersionCheck(byAnswer, to)];
 }
 
-function pathCheck(said: readonly Said[], from: string, to: string): Check {
+function pathCheck(said: readonly ReportedVersion[], from: string, to: string): Check {
   const now = new Map<string, string>();
-  const turned: Said[] = [];
+  const turned: ReportedVersion[] = [];
   for (const one of said) {
     const before = now.get(one.node) ?? from;
     if (before !== one.version) turned.push(one);
@@ -47,7 +47,7 @@ function pathCheck(said: readonly Said[], from: string, to: string): Check {
   return { name: path, held: 'yes', evidence: `all ${from}, then ${to} on ${turns}` };
 }
 
-function changedEarlier(turned: readonly Said[], index: number): boolean {
+function changedEarlier(turned: readonly ReportedVersion[], index: number): boolean {
   return turned.slice(0, index).some(({ node }) => node === turned[index]?.node);
 }
 
@@ -56,7 +56,7 @@ function minorOf(version: string): string {
 }
 
 /** Checks the cluster-wide version. Empty for a service that has none. */
-function clusterVersionCheck(said: readonly Said[], to: string): readonly Check[] {
+function clusterVersionCheck(said: readonly ReportedVersion[], to: string): readonly Check[] {
   const words = said.flatMap((one) => (one.spoken === null ? [] : [{ ...one, spoken: one.spoken }]));
   const [first, last] = [words[0], words.at(-1)];
   if (first === undefined || last === undefined) return [];

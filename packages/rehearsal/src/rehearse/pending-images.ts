@@ -75,7 +75,7 @@ export function runBesideBuild<Value>(
   const interrupts: Interrupts = {
     ...session.interrupts,
     first: AbortSignal.any([session.interrupts.first, failed]),
-    wish: () => (failed.aborted ? 'now' : session.interrupts.wish()),
+    readStopRequest: () => (failed.aborted ? 'now' : session.interrupts.readStopRequest()),
   };
   return work({ session: { ...session, interrupts }, login }).finally(() => failed.throwIfAborted());
 }

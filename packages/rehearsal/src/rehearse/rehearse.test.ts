@@ -113,7 +113,7 @@ test('a failed second build interrupts the creation, is the reported cause, and 
     },
     runScenario: async (_, { session: { interrupts } }) => {
       await once(interrupts.first, 'abort');
-      fakes.did.push(`stop ${interrupts.wish()}`);
+      fakes.did.push(`stop ${interrupts.readStopRequest()}`);
       throw new Error('interrupted');
     },
   };

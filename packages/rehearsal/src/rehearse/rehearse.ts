@@ -123,7 +123,7 @@ export async function rehearse(
     ending = { kind: 'judged', evidence, findings, verdict };
   } catch (error) {
     // An error after an interrupt is a consequence of the interrupt, not a failure.
-    if (interrupts.wish() === 'none') ending = { kind: 'failed', error };
+    if (interrupts.readStopRequest() === 'none') ending = { kind: 'failed', error };
   } finally {
     // Tear down.
     const isKept = shouldKeep(parts, ending, buildFailed);
@@ -165,7 +165,12 @@ function shouldKeep(
   buildFailed?: AbortSignal,
 ): boolean {
   const hasPassed = ending.kind === 'judged' && ending.verdict.kind === 'passed';
-  return request.keepOnFailure && !hasPassed && interrupts.wish() === 'none' && buildFailed?.aborted !== true;
+  return (
+    request.keepOnFailure &&
+    !hasPassed &&
+    interrupts.readStopRequest() === 'none' &&
+    buildFailed?.aborted !== true
+  );
 }
 
 /** Keeps a failed rehearsal's environment. A local cloud lives only as long as this process, so this waits for Ctrl-C. */

@@ -8,7 +8,7 @@ test('the upgrade to the bad image gets short deadlines, and keeps the other set
   const settings = { bakeMs: 5, deadlinesMs: { 'take-down': 7, prove: 900_000 } };
   // The session counts as interrupted, so the scenario ends with the upgrade.
   const stage = {
-    session: { config: { settings }, interrupts: { wish: () => 'stop' } },
+    session: { config: { settings }, interrupts: { readStopRequest: () => 'stop' } },
     created: { run: 'r', intent: 'create', plan, entries: [] },
   } as unknown as ScenarioContext;
   let received: unknown;

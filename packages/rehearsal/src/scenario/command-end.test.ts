@@ -5,7 +5,9 @@ import { runToEnd } from './command-end.js';
 import { provedCheck } from './upgrade.js';
 
 const createSession = (stopRequest: 'none' | 'now'): ClusterSession =>
-  ({ interrupts: { ...neverInterrupted(), wish: () => stopRequest } }) as unknown as ClusterSession;
+  ({
+    interrupts: { ...neverInterrupted(), readStopRequest: () => stopRequest },
+  }) as unknown as ClusterSession;
 
 test('an upgrade that leaves work undone returns its error, and fails the check', async () => {
   const sentence = 'Example failure on kv-1.';

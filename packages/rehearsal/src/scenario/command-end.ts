@@ -20,7 +20,7 @@ export async function runToEnd(
   try {
     return { code: await command(session), says: null };
   } catch (error) {
-    if (session.interrupts.wish() !== 'none') throw error;
+    if (session.interrupts.readStopRequest() !== 'none') throw error;
     const says = errorMessage(error);
     return { code: error instanceof CommandFailed ? error.exitCode : 1, says };
   }

@@ -83,7 +83,7 @@ function stoppable(session: ClusterSession, failed: AbortSignal): ClusterSession
     interrupts: {
       first,
       second,
-      wish: () => (failed.aborted ? 'now' : interrupts.wish()),
+      readStopRequest: () => (failed.aborted ? 'now' : interrupts.readStopRequest()),
       until: (safePoint, work) => interrupts.until(safePoint, work),
       [Symbol.dispose]: () => undefined,
     },

@@ -23,7 +23,7 @@ export class Fakes {
   /** Simulates Ctrl-C. */
   readonly stop: AbortController = new AbortController();
   readonly interrupts: Interrupts = {
-    wish: () => (this.stop.signal.aborted ? 'safe-point' : 'none'),
+    readStopRequest: () => (this.stop.signal.aborted ? 'safe-point' : 'none'),
     first: this.stop.signal,
     second: new AbortController().signal,
     until: (_, work) => work(),

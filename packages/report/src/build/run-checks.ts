@@ -3,8 +3,7 @@ import type { RunReport } from '../model/report.js';
 import type { RunCheck } from '../model/run-check.js';
 
 /**
- * The journaled results of user-defined checks, such as hooks and alarms. If there are none, `runChecks` is omitted, so that older versions
- * can parse the report.
+ * The journaled results of user-defined checks, such as hooks and alarms. If there are none, `runChecks` is omitted.
  */
 export function runChecksOf(entries: readonly Entry[]): Pick<RunReport, 'runChecks'> {
   const runChecks = entries.flatMap(({ at, fact }): RunCheck[] => {

@@ -15,7 +15,7 @@ export interface ObservationPorts extends Pick<Ports, 'addProblems' | 'clock' | 
 type ObservationTarget = Pick<Plan, 'cluster' | 'nodes'> & Partial<Pick<Plan, 'strategy'>>;
 
 /** The cloud resources to query, including replaced root volumes. The instances' current root volumes need not be listed. */
-interface AskedOfCloud extends Omit<RootsQuery, 'instances'> {
+interface CloudQuery extends Omit<RootsQuery, 'instances'> {
   /** The nodes whose instances, volumes and snapshots are queried. Default: all. */
   readonly nodes?: readonly string[] | undefined;
   /** The members that are queried. Default: all nodes. */
@@ -31,7 +31,7 @@ export async function gather(
   ports: ObservationPorts,
   plan: ObservationTarget,
   inHand?: ReadonlySet<string>,
-  asked: AskedOfCloud = { volumes: [], snapshots: [], tasks: [] },
+  asked: CloudQuery = { volumes: [], snapshots: [], tasks: [] },
 ): Promise<Observation> {
   const at = ports.clock.now();
   const names = asked.members ?? plan.nodes.map((node) => node.name);
@@ -74,7 +74,7 @@ function isSame(list: readonly string[], other: readonly string[]): boolean {
 async function observeCloudAndGuests(
   ports: ObservationPorts,
   plan: ObservationTarget,
-  { inHand, asked }: { readonly inHand: ReadonlySet<string> | undefined; readonly asked: AskedOfCloud },
+  { inHand, asked }: { readonly inHand: ReadonlySet<string> | undefined; readonly asked: CloudQuery },
 ): Promise<Pick<Observation, 'cloud' | 'guests'>> {
   const { eyes } = ports;
   const { nodes, members: _, focus: __, ...askedOfRoots } = asked;

@@ -86,7 +86,7 @@ export const adoptionInvariants: readonly DataInvariant[] = [
       {
         rule: 'a group with an unhealthy node is not resumed',
         file: operator.suspendedGroups,
-        find: 'refuseUnhealthy(groups, cluster, noted);',
+        find: 'refuseUnhealthy(groups, cluster, noted, account.region);',
         put: '',
         test: [operator.suspendedGroupsTest, 'load balancer rejects'],
       },
@@ -114,7 +114,7 @@ export const adoptionInvariants: readonly DataInvariant[] = [
       {
         rule: 'a node that its group may terminate is a blocker',
         file: operator.groupBlockers,
-        find: ', ...leavingNodes(group, cluster)',
+        find: ', ...leavingNodes(group, cluster, region)',
         put: '',
         test: [operator.suspendedGroupsTest, 'no upgrade is planned'],
       },

@@ -35,7 +35,7 @@ export async function readMemberAccess(
   account: Sources,
 ): Promise<MemberAccess> {
   const tls = variables.tls === undefined ? {} : await readClientTls(variables.tls, account.environment);
-  const login = variables.login === undefined ? undefined : await loginOf(variables.login, account);
+  const login = variables.login === undefined ? undefined : await readLogin(variables.login, account);
   return {
     tls,
     ...(login === undefined ? {} : { login }),
@@ -85,7 +85,7 @@ async function readClientTls(variables: Required<ClientTls>, environment: Enviro
   throw CommandFailed.of('invalid-input', 1, `${cert} and ${key} must be set together.`);
 }
 
-async function loginOf(variables: LoginVariables, account: Sources): Promise<MemberAccess['login']> {
+async function readLogin(variables: LoginVariables, account: Sources): Promise<MemberAccess['login']> {
   if (variables.user === undefined) {
     const secret = await readSecret(variables, account);
     return secret === undefined ? undefined : { secret };

@@ -57,7 +57,7 @@ test('DeleteOnTermination and a CloudFormation stack cause warnings with a remed
   expect(found.map(({ kind }) => kind)).toEqual(['warning', 'warning']);
   expect(found[0]?.next).toContain('ImageId');
   expect(found[1]?.next).toBe(
-    `aws ec2 modify-instance-attribute --instance-id i-1 --block-device-mappings '[{"DeviceName":"/dev/sdf","Ebs":{"DeleteOnTermination":false}}]'`,
+    `aws ec2 modify-instance-attribute --instance-id i-1 --block-device-mappings '[{"DeviceName":"/dev/sdf","Ebs":{"DeleteOnTermination":false}}]' --region eu-central-1`,
   );
 });
 

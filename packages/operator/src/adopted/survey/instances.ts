@@ -2,6 +2,7 @@ import { type InstanceSelection, type InstanceSurvey, tagKeys, tagOf } from '@mo
 import { shellWord } from '../../render/shell-word.js';
 import type { Finding } from './finding.js';
 import type { Reason } from '@moult/service';
+import { formatAwsCommand } from '../../render/aws-command.js';
 
 /** Labels an instance with its `Name` tag and its id. */
 export function instanceLabel({ id, tags }: Pick<InstanceSurvey, 'id' | 'tags'>): string {
@@ -120,7 +121,10 @@ function judgeInstance(instance: InstanceSurvey): readonly Finding[] {
         kind: 'warning',
         node,
         says: `${volume} is deleted with the instance.`,
-        next: `aws ec2 modify-instance-attribute --instance-id ${id} --block-device-mappings ${shellWord(mapping)}`,
+        next: formatAwsCommand(
+          findRegion(instance.zone),
+          `ec2 modify-instance-attribute --instance-id ${id} --block-device-mappings ${shellWord(mapping)}`,
+        ),
       };
     }),
   ];
@@ -160,4 +164,9 @@ function owners({ tags }: InstanceSurvey): readonly Finding[] {
           } as const,
         ]),
   ];
+}
+
+/** The name of a zone begins with that of its region, also for a Local Zone such as `us-west-2-lax-1a`. */
+function findRegion(zone: string): string {
+  return /^\D+\d+/.exec(zone)?.[0] ?? zone;
 }

@@ -93,7 +93,7 @@ export async function surveyCluster(
     if (first === undefined || known.length < instances.length || open[0] === undefined)
       return { ...nothing, findings };
     const { server, service } = first;
-    const reach = await reachOf(account, service.adoption, { open, known });
+    const reach = await openMemberReach(account, service.adoption, { open, known });
     const { members, readers, findings: unhealthy } = await askMembers(service, reach);
     interrupt.throwIfAborted();
     return {
@@ -202,7 +202,7 @@ async function askMachine(
   }
 }
 
-async function reachOf(
+async function openMemberReach(
   account: Account,
   adoption: AdoptionSupport,
   { open, known }: { readonly open: readonly OpenMachine[]; readonly known: readonly NamedMachine[] },

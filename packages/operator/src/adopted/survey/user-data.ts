@@ -61,7 +61,7 @@ const diskHarms: readonly Harm[] = [
 
 const advice = [
   'User data runs again on a new root volume, with the data disk attached. Change it on one instance at a time:',
-  'stop it, aws ec2 modify-instance-attribute --instance-id ID --user-data file://FILE, start it, and wait until its member is healthy.',
+  'stop it, aws ec2 modify-instance-attribute --instance-id ID --user-data file://FILE --region REGION, start it, and wait until its member is healthy.',
 ].join('\n');
 
 /**

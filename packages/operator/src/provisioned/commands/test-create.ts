@@ -31,7 +31,8 @@ export async function runInThrowaway(
     throw error;
   } finally {
     // An interrupted run does not count as failed.
-    if (keepOnFailure && code !== 0 && parts.interrupts.wish() === 'none') await keepAndSay(throwaway);
+    if (keepOnFailure && code !== 0 && parts.interrupts.readStopRequest() === 'none')
+      await keepAndSay(throwaway);
     else await throwaway.remove();
   }
 }

@@ -45,7 +45,7 @@ export async function testUpgrade(parts: SessionOptions, options: ThrowawayOptio
   return await runInThrowaway(parts, options, async (throwaway) => {
     const { session } = throwaway;
     const code = await createBy((command, env) => installed.run(command, env, parts.interrupts), throwaway);
-    if (parts.interrupts.wish() !== 'none') {
+    if (parts.interrupts.readStopRequest() !== 'none') {
       reportOutcome(parts, { lines: [], reasons: ['interrupted'] });
       return 130;
     }

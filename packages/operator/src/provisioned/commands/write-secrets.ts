@@ -49,7 +49,7 @@ export async function writeSecrets(from: ClusterSession, what: Renewal): Promise
       }
     });
   const note = await from.interrupts.until('when the secrets of this stage are written', write);
-  if (from.interrupts.wish() === 'none' || isSettled(note)) return note;
+  if (from.interrupts.readStopRequest() === 'none' || isSettled(note)) return note;
   throw new DOMException('stopped between two stages of the rotation', 'AbortError');
 }
 

@@ -117,7 +117,7 @@ async function obtainPlan(
 }
 
 function stopIfInterrupted({ interrupts }: ClusterSession): void {
-  if (interrupts.wish() !== 'none')
+  if (interrupts.readStopRequest() !== 'none')
     throw new DOMException('stopped after Terraform, before any instance was changed', 'AbortError');
 }
 

@@ -46,7 +46,7 @@ export async function publishStoppedResize(
     const patient = {
       ...interrupts,
       first: interrupts.second,
-      wish: () => (interrupts.wish() === 'now' ? 'now' : 'none'),
+      readStopRequest: () => (interrupts.readStopRequest() === 'now' ? 'now' : 'none'),
     } as const;
     await applyStack(
       { ...session, interrupts: patient },

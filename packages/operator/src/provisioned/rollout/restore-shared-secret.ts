@@ -6,6 +6,7 @@ import { type ClusterSession, clusterId, secretsOf, recordsOf } from '../session
 import { isSettled, readSecretsNote } from '../../operations/secrets-note.js';
 import { withClusterLease } from '../stack/with-cluster-lease.js';
 import { requireProvisioning } from '../release/desired-deployment.js';
+import { formatAwsCommand } from '../../render/aws-command.js';
 
 /**
  * Restores the cluster's shared secret (such as Consul's gossip key) from the members if the stored one is missing or differs. Members keep
@@ -47,7 +48,7 @@ async function findSecretMismatch(
   const answer = await sharedSecret.ask(opened.reach);
   if (answer.kind === 'not-told') {
     if (isStored) return null;
-    throw secretUnavailableError(sharedSecret, secrets.path, answer.because);
+    throw secretUnavailableError(sharedSecret, secrets.path, answer.because, description);
   }
   if (!isStored) return { stored: 'gone', members: answer.value };
   const stored = (await secrets.read([name])).get(name);
@@ -58,11 +59,15 @@ function secretUnavailableError(
   { name, byHand }: SharedSecret,
   path: string,
   because: string,
+  description: ClusterDescription,
 ): CommandFailed {
   return CommandFailed.of(
     'secret-missing',
     4,
     `${path}/${name} is missing in SSM, and it cannot be read from the running machines that use it (${because}). Run "${byHand}" on one of these machines, write the result to the file ${name}, and store it again.`,
-    `aws ssm put-parameter --type SecureString --name ${path}/${name} --value file://${name}`,
+    formatAwsCommand(
+      description.region,
+      `ssm put-parameter --type SecureString --name ${path}/${name} --value file://${name}`,
+    ),
   );
 }

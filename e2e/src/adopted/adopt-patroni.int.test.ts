@@ -44,7 +44,8 @@ test('a Patroni cluster with etcd on its nodes is adopted, upgraded and rolled b
   expectReasons(await moult(`${upgrade} 17.12`, 4), ['version-path']);
 
   const configuration = '/etc/patroni/patroni.yml';
-  await owner.onNodes(`patronictl -c ${configuration} pause --wait`, ['patroni-a']);
+  const pause = `patronictl -c ${configuration} pause --wait`;
+  expect(await owner.onNodes(pause, ['patroni-a'])).toContain('Success');
   const paused = await moult(`${upgrade} 15.20`, 4);
   const [, resume = ''] = /run "(patronictl -c PATRONI_CONFIG resume [^"]+)"/.exec(paused.said) ?? [];
   await owner.onNodes(resume.replace('PATRONI_CONFIG', configuration), ['patroni-a']);

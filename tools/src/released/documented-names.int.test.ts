@@ -97,7 +97,8 @@ async function findUnknownCommands(lines: readonly CommandLine[]): Promise<reado
 /** Reads the help texts of a command and of all commands below it. */
 async function readAllHelp(command: CommandLine = []): Promise<string> {
   let all = await readHelp(command);
-  for (const name of all.split(/^Commands:$/m)[1]?.match(/(?<=^ {2})[a-z][\w-]*/gm) ?? []) {
+  const list = /^Commands:$[^]*?(\n\n|$(?!\n))/m.exec(all)?.[0] ?? '';
+  for (const name of list.match(/(?<=^ {2})[a-z][\w-]*/gm) ?? []) {
     // All releases have the same commands.
     const isRepeated = name === 'help' || /^infra-(?!v2$|setup$)/.test(name);
     if (!isRepeated) all += await readAllHelp([...command, name]);
@@ -131,14 +132,15 @@ describe(`the packed packages keep what the user documents of ${commit} show`, (
 
   test('every command and flag exists', async () => {
     const lines = extractCommandLines(pages);
-    expect.soft(lines).toHaveLength(501);
+    expect(lines).toHaveLength(505);
     expect(await findUnknownCommands(lines)).toEqual([]);
   });
 
   test('every flag that stands alone exists in some command', async () => {
     const flags = extractFlags(pages);
-    expect.soft(flags).toHaveLength(0);
-    expect(await findUnknownFlags(flags)).toEqual([]);
+    expect(flags).toHaveLength(115);
+    // These two belong to sudo and pg_basebackup.
+    expect(await findUnknownFlags(flags)).toEqual(['--preserve-env', '--no-slot']);
   });
 
   test('every variable of the reference is still used', async () => {

@@ -44,11 +44,15 @@ test('a Patroni cluster with etcd on its nodes is adopted, upgraded and rolled b
   expectReasons(await moult(`${upgrade} 17.12`, 4), ['version-path']);
 
   const configuration = '/etc/patroni/patroni.yml';
-  const pause = `patronictl -c ${configuration} pause --wait`;
-  expect(await owner.onNodes(pause, ['patroni-a'])).toContain('Success');
+  // The owner keeps Patroni's passwords in its environment. `patronictl` exits with 0 even if it is refused.
+  const runPatronictl = async (line: string): Promise<void> =>
+    expect(await owner.onNodes(`set -a; . /data/keys/patroni.env\n${line}`, ['patroni-a'])).toContain(
+      'Success',
+    );
+  await runPatronictl(`patronictl -c ${configuration} pause --wait`);
   const paused = await moult(`${upgrade} 15.20`, 4);
   const [, resume = ''] = /run "(patronictl -c PATRONI_CONFIG resume [^"]+)"/.exec(paused.said) ?? [];
-  await owner.onNodes(resume.replace('PATRONI_CONFIG', configuration), ['patroni-a']);
+  await runPatronictl(resume.replace('PATRONI_CONFIG', configuration));
   const readStatus = async () => (await moult('cluster status db')).said;
   await expect.poll(readStatus, { timeout: 60_000, interval: 2_000 }).not.toContain('paused');
 

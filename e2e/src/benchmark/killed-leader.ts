@@ -75,7 +75,7 @@ export async function compareWithKilledLeader(options: KilledLeaderOptions): Pro
   );
   try {
     const { session } = throwaway;
-    if ((await create(session)) !== 0) throw new Error('the cluster could not be created');
+    await create(session);
     const description = await readStackDescription(place.clients.s3, {
       bucket: session.stateBucket,
       environment: session.config.environment,
@@ -126,14 +126,13 @@ async function measureUpgrade(
   using clients = await startClients({ route, seed, prefix: 'rehearsal/upgrade/', host: null });
   const watch = new RunWatch();
   watch.onReplaced = (replaced) => clients.inPlace(reach.nodes.filter((node) => !replaced.has(node)));
-  const code = await upgradeWithBackup({
+  await upgradeWithBackup({
     ...session,
     release: service.to,
     onEvent: (event) => {
       if (event.kind === 'recorded') watch.see(event.entry);
     },
   });
-  if (code !== 0) throw new Error(`the upgrade ended with exit code ${String(code)}`);
   const { record } = await clients.stop();
   // Skip the time before the first acknowledged write, because the clients are still connecting then.
   return longestObservable(observableGaps(record).slice(1));

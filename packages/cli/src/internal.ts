@@ -1,3 +1,3 @@
 export { builtInServices } from './built-in.js';
 export { listServices, readOwnDescription } from './command-line/services.js';
-export { rehearseAdoptedCluster } from './command-line/run-defined-command.js';
+export { rehearseAdoptedCluster } from './command-line/run-command.js';

@@ -1,9 +1,23 @@
 import type { Program } from './programs.js';
 
+/** The commands of the short help text, with their operands. */
+const firstCommands = [
+  'init SERVICE',
+  'rehearse [ENV]',
+  'build [ENV]',
+  'plan ENV',
+  'apply ENV',
+  'status ENV',
+  'rollback ENV',
+  'connect ENV',
+  'destroy ENV',
+  'list',
+];
+
 /** The output of `moult --help`. It fits a terminal of 24 lines and 80 columns. Pure. */
 export function shortHelp(programs: readonly Program[]): string {
-  const first = programs.flatMap(({ name, operands, says }) =>
-    operands === undefined ? [] : [row(`${name} ${operands}`, says, 16)],
+  const first = firstCommands.map((usage) =>
+    row(usage, programs.find(({ name }) => name === usage.split(' ')[0])?.says ?? '', 16),
   );
   return `Usage: moult <command> [options]
 
@@ -20,8 +34,11 @@ Start with moult init, then moult rehearse. Neither needs an AWS account.
 }
 
 /** The output of `moult help all`. Pure. */
-export function fullHelp(programs: readonly Program[]): string {
-  return `Usage: moult <command> [options]\n\nCommands:\n${programs.map(({ name, says }) => row(name, says, 20)).join('\n')}\n`;
+export function fullHelp(groups: Readonly<Record<string, readonly Program[]>>): string {
+  const sections = Object.entries(groups).map(([heading, programs]) =>
+    [`${heading}:`, ...programs.map(({ name, says }) => row(name, says, 20))].join('\n'),
+  );
+  return `Usage: moult <command> [options]\n\n${sections.join('\n\n')}\n`;
 }
 
 function row(term: string, text: string, width: number): string {

@@ -1,8 +1,9 @@
 #!/usr/bin/env node
 import { readFileSync } from 'node:fs';
+import { explainUnknownCommands } from '@moult/cli/internal/unknown-command';
 import { Command } from 'commander';
 import { fullHelp, shortHelp } from './help.js';
-import { programs } from './programs.js';
+import { groups, programs } from './programs.js';
 import { start } from './start.js';
 
 const { version } = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8')) as {
@@ -21,8 +22,12 @@ top
   .argument('[command...]')
   .action(async ([name, ...rest]: readonly string[]) => {
     if (name === undefined) top.outputHelp();
-    else if (name === 'all') process.stdout.write(fullHelp(programs));
-    else await top.parseAsync([name, ...rest, '--help'], { from: 'user' });
+    else if (name === 'all') process.stdout.write(fullHelp(groups));
+    // Commander would answer `--help` after an unknown command with the general help.
+    else
+      await top.parseAsync(programs.some((one) => one.name === name) ? [name, ...rest, '--help'] : [name], {
+        from: 'user',
+      });
   });
 
 for (const program of programs) {
@@ -36,11 +41,6 @@ for (const program of programs) {
     .argument('[arguments...]')
     .action((args: readonly string[]) => start(program, args));
 }
-// Points users of `moult create` or `moult upgrade` to `apply`, because those two commands exist only for ready-made releases.
-const [first = ''] = process.argv.slice(2);
-if (['create', 'upgrade'].includes(first))
-  top.error(
-    `moult apply ENV creates or upgrades a cluster of moult.config.ts. For a release, name it first: moult RELEASE ${first}.`,
-  );
+explainUnknownCommands(top, 'moult');
 
 await top.parseAsync();

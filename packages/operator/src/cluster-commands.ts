@@ -1,10 +1,10 @@
+export { type ClusterCommands, createClusterCommands } from './commands/cluster.js';
+export { type Caller, execute } from './commands/execute.js';
+export type { PlanWithBasis } from './commands/plan/index.js';
+export type { StatusResult } from './commands/status/run.js';
+export { locateByAdoption } from './locate/by-adoption.js';
+export { locateByDefinition, locateInProject } from './locate/by-definition.js';
+export { locateByRelease, type ReleaseInvocation } from './locate/by-release.js';
+export { withAdopted, withProvisioned } from './locate/open-cluster.js';
 export { type Frontend, processFrontend } from './program/frontend.js';
 export { onAbort } from './program/interrupts.js';
-export { manageBackups } from './backup/backup.js';
-export { parseBackupCommand } from './backup/backup-request.js';
-export { control } from './provisioned/commands/control.js';
-export { chooseScope, findStartTraits } from './cluster/command-traits.js';
-export { type ClusterCommands, createClusterCommands } from './cluster/defined-cluster.js';
-export { withAdopted, withManagedAdopted, withProvisioned } from './cluster/open-command.js';
-export { createAdoptedAccess } from './cluster/node-access.js';
-export { readLogs, runOnNode } from './cluster/node-commands.js';

@@ -1,4 +1,4 @@
-export { toFailure } from './cluster/to-failure.js';
+export { toFailure } from './commands/to-failure.js';
 export { findLastMessage, mergeOutcome, mergeResult, noOutcome } from './program/command-output.js';
 export {
   outcomeFileVariable,
@@ -6,7 +6,7 @@ export {
   type SavedOutcome,
   writeOutcomeFile,
 } from './program/outcome-file.js';
-export { reportOutcome } from './program/outcome.js';
+export { CommandStopped, reportOutcome, stopCodes } from './program/outcome.js';
 export {
   printJson,
   printText,

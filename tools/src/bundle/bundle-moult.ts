@@ -22,8 +22,8 @@ const declarations = {
   index: 'packages/moult/src/index.ts',
   cluster: 'packages/moult/src/cluster.ts',
   define: 'packages/operator/src/config/define-cluster.ts',
-  api: 'packages/operator/src/cluster/api.ts',
-  results: 'packages/operator/src/cluster/results.ts',
+  api: 'packages/operator/src/commands/api.ts',
+  results: 'packages/operator/src/commands/results.ts',
   reason: 'packages/service/src/reason.ts',
 };
 

@@ -58,5 +58,5 @@ test('from its package a rehearsal passes in an empty folder', async () => {
 
 test('from the git URL of a clone a rehearsal passes in an empty folder', async () => {
   await using clone = await createScratchWorkspace();
-  await rehearsedWith(`git+file://${clone.root}`);
+  await rehearsedWith(`@moult/moult@git+file://${clone.root}`);
 }, 1_800_000);

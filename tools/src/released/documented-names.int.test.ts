@@ -85,7 +85,8 @@ async function readHelp(command: CommandLine): Promise<string> {
     helpTexts.get(args.join(' ')) ??
     (await execa(process.execPath, [join(bundle, 'main.js'), ...args], { cwd: project })).stdout;
   helpTexts.set(args.join(' '), help);
-  return help;
+  // The headings of `help all` are merged into the one list that Commander's help texts have.
+  return command.length === 0 ? `Commands:\n${help.match(/^ {2}.*\n/gm)?.join('') ?? ''}` : help;
 }
 
 async function findUnknownCommands(lines: readonly CommandLine[]): Promise<readonly string[]> {

@@ -31,7 +31,10 @@ const confined: readonly Confined[] = [
     except: /\/program\/outcome\.ts$/,
     instead: 'pass reasons and next steps as values, with reportOutcome',
   },
-  { pattern: /\bconst lasting\b/g, instead: 'add the command to cluster/command-traits.ts' },
+  {
+    pattern: /\bconst lasting\b/g,
+    instead: 'declare credentials in the folder of the command, under operator/src/commands',
+  },
 ];
 
 /** Finds a second mechanism for something that has one place: admission, the lease, records, outcomes and the traits of commands. */

@@ -84,6 +84,6 @@ export function unfit(
   const isOther =
     architecture !== null && type.architectures.length > 0 && !type.architectures.includes(architecture);
   return isOther
-    ? `Instance type ${name} is for ${type.architectures.join(' and ')}, and the image for ${architecture}: choose a type of the image's architecture.`
+    ? `Instance type ${name} is for ${type.architectures.join(' and ')}, and the image for ${architecture}: choose a type of the image's architecture, or set image.architecture in moult.config.ts and build the image again.`
     : null;
 }

@@ -1,10 +1,10 @@
 import { type Command, Option } from 'commander';
 import { adoptedSettings, type MoultInvocation } from './cluster-commands.js';
 import { exampleText } from './examples.js';
-import type { ExitCode } from '@moult/service';
 import { withConfigFlags } from '@moult/operator/internal/flags';
 import { eventsOption } from './output-options.js';
-import { acceptDowntimeOption, acceptLossOption } from './release-commands.js';
+import { acceptDowntimeOption, acceptLossOption } from '@moult/operator/internal/catalogue';
+import { createOption } from './create-option.js';
 
 /** The options of `moult adopt`, as Commander parses them. */
 export interface AdoptOptions {
@@ -58,19 +58,15 @@ const options: readonly Option[] = [
     'confirm that the new image has all files that members need; carry only those of --carry',
   ),
   new Option('--move-data', 'first move data from root volumes to new data volumes, one node at a time'),
-  acceptLossOption,
-  acceptDowntimeOption,
+  createOption(acceptLossOption),
+  createOption(acceptDowntimeOption),
   new Option('--yes', 'accept the listed files and write the record without confirmation'),
   new Option('--json', 'print the findings as JSON'),
   eventsOption,
 ];
 
 /** Adds `adopt` to a Commander command. */
-export function adoptCommand(
-  program: Command,
-  invocation: MoultInvocation,
-  ended: (code: ExitCode) => void,
-): void {
+export function adoptCommand(program: Command, invocation: MoultInvocation): void {
   const command = program
     .command('adopt <name>')
     .description('check an existing cluster and record it for upgrades, without changing it');
@@ -78,7 +74,7 @@ export function adoptCommand(
   command.addHelpText('after', exampleText('moult', 'adopt', 'orders --tag Role=orders'));
   withConfigFlags(command, adoptedSettings).action(async (name: string, flags: AdoptOptions) => {
     // The command's implementation is loaded on demand, to keep `--help` fast.
-    const { runAdoptCommand: adoptWork } = await import('./run-adopt-command.js');
-    ended(await adoptWork(name, { ...invocation, options: flags }));
+    const { runAdoptCommand } = await import('./run-adopt-command.js');
+    await runAdoptCommand(name, { ...invocation, options: flags });
   });
 }

@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { moultProgram } from './moult-program.js';
-import * as definedCommand from './run-defined-command.js';
+import * as runner from './run-command.js';
 
 afterEach(() => void vi.restoreAllMocks());
 
@@ -11,8 +11,8 @@ test.each([
   ['finalize prod', true],
   ['finalize prod --no-backup', false],
 ])('%s passes backup: %s', async (line, backup) => {
-  const run = vi.spyOn(definedCommand, 'runDefinedCommand').mockResolvedValue(0);
+  const run = vi.spyOn(runner, 'runOnDefinition').mockResolvedValue(0);
   await moultProgram(line.split(' '), {});
   expect(run).toHaveBeenCalledOnce();
-  expect(run.mock.lastCall?.[1].options['backup']).toBe(backup);
+  expect(run.mock.lastCall?.[0].options['backup']).toBe(backup);
 });

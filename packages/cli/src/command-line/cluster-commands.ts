@@ -1,38 +1,25 @@
-import { type Command, Option } from 'commander';
-import { deadlineOption } from './deadline-option.js';
-import type { ServiceEntry } from '@moult/operator/internal';
-import type { Config } from '@moult/operator/internal';
-import { withConfigFlags } from '@moult/operator/internal/flags';
+import type { Config, ServiceEntry } from '@moult/operator/internal';
+import {
+  catalogue,
+  checkImageCommand,
+  type ClusterCommand,
+  hasCommand,
+  type Spelling,
+} from '@moult/operator/internal/catalogue';
+import { accessKeys, withConfigFlags } from '@moult/operator/internal/flags';
+import type { Command, Option } from 'commander';
+import { createOption } from './create-option.js';
 import { exampleText } from './examples.js';
 import {
-  acceptDowntimeOption,
-  acceptLossOption,
-  type NamedCommand,
-  noWrites,
-  pickCommands,
-  reason,
-} from './release-commands.js';
-import { alwaysJsonOption, resultAndEvents, resultOption, verboseOption } from './output-options.js';
+  alwaysJsonOption,
+  documentOption,
+  eventsOption,
+  resultAndEvents,
+  resultOption,
+  verboseOption,
+} from './output-options.js';
+import { explainUnknownCommands } from './unknown-command.js';
 import { unusedYesOption } from './yes-option.js';
-
-/** The subcommands of `moult cluster`. */
-export type ClusterCommandName =
-  | 'abort'
-  | 'check-image'
-  | 'connect'
-  | 'finalize'
-  | 'journal'
-  | 'logs'
-  | 'pause'
-  | 'plan'
-  | 'policy'
-  | 'release'
-  | 'resume'
-  | 'rollback'
-  | 'ssh'
-  | 'status'
-  | 'switchover'
-  | 'upgrade';
 
 /**
  * The settings that commands for adopted clusters accept. Everything else about the cluster comes from the record that `moult adopt`
@@ -48,119 +35,6 @@ export const adoptedSettings: readonly (keyof Config)[] = [
   'settings',
 ];
 
-const json = new Option('--json', 'print the result as JSON');
-const image = new Option(
-  '--image <image>',
-  'AMI ID, AMI name (* is a wildcard; the newest match is used) or SSM parameter',
-);
-const version = new Option(
-  '--service-version <version>',
-  'version of the service in the image; default: the running version',
-);
-
-/** The definition of the `finalize` command, shared by adopted and defined clusters. */
-export const finalizeCommand: NamedCommand<'finalize'> = {
-  name: 'finalize',
-  says: 'finalize an upgrade if the service requires it; rollback is then impossible',
-  options: [new Option('--yes', 'do not ask for confirmation'), ...resultAndEvents],
-};
-
-/** The definition of the `switchover` command, shared by adopted and defined clusters. */
-export const switchoverCommand: NamedCommand<'switchover'> = {
-  name: 'switchover',
-  says: 'move the leader to another node; writes pause meanwhile',
-  operands: { are: '[node]', says: 'default: the most advanced member that can lead' },
-  options: [acceptLossOption, new Option('--yes', 'do not ask for confirmation'), ...resultAndEvents],
-};
-
-/** The commands that log in to machines, shared by adopted and defined clusters. */
-export const nodeCommands: readonly NamedCommand<'logs' | 'ssh'>[] = [
-  {
-    name: 'logs',
-    says: "print the nodes' service logs",
-    operands: { are: '[node]', says: 'default: every node' },
-    options: [
-      new Option('-f, --follow', 'print new lines until Ctrl-C'),
-      new Option('--since <time>', 'an age such as 2h, or a time such as 2026-01-31T14:05:00Z'),
-      new Option('--exclude <program>', "omit this program's lines"),
-    ],
-  },
-  {
-    name: 'ssh',
-    says: 'open a shell on a node, or run a command there and return its exit code',
-    operands: { are: '<node-and-command...>', says: 'a node, and optionally a command after --' },
-    options: [new Option('-t, --tty', 'give the command a terminal')],
-  },
-];
-
-const commands: readonly NamedCommand<ClusterCommandName>[] = [
-  {
-    name: 'check-image',
-    says: "test an image on an isolated instance with a copy of a node's data",
-    options: [
-      image,
-      new Option('--snapshot <id>', 'use this snapshot of a data volume instead of taking one'),
-      unusedYesOption,
-      ...resultAndEvents,
-    ],
-  },
-  {
-    name: 'plan',
-    says: 'show the planned changes, their order and the reasons; exit code 2 if there are any',
-    options: [image, version, acceptLossOption, acceptDowntimeOption, json],
-  },
-  {
-    name: 'upgrade',
-    says: "replace each node's root volume with a new image, or resume an upgrade",
-    options: [
-      image,
-      version,
-      acceptLossOption,
-      acceptDowntimeOption,
-      unusedYesOption,
-      noWrites,
-      ...resultAndEvents,
-    ],
-  },
-  {
-    name: 'rollback',
-    says: 'restore the root volumes from before the last upgrade',
-    options: [acceptDowntimeOption, unusedYesOption, noWrites, ...resultAndEvents],
-  },
-  finalizeCommand,
-  switchoverCommand,
-  ...pickCommands(['status', 'connect']),
-  ...nodeCommands,
-  ...pickCommands(['pause']),
-  {
-    name: 'resume',
-    says: 'resume a paused or halted run',
-    options: [reason, deadlineOption, acceptLossOption, unusedYesOption, noWrites, ...resultAndEvents],
-  },
-  ...pickCommands(['abort', 'journal']),
-  {
-    name: 'policy',
-    says: 'print the least-privilege IAM policy for upgrades',
-    options: [
-      new Option(
-        '--check-image',
-        'include the permissions for the trial machines of upgrade and check-image',
-      ),
-      new Option('--part <number>', 'print one part of a policy that is too large for IAM'),
-      alwaysJsonOption,
-    ],
-  },
-  {
-    name: 'release',
-    says: 'delete the adoption record; the cluster keeps running',
-    options: [
-      new Option('--delete-snapshots', 'also delete the snapshots that upgrades created'),
-      unusedYesOption,
-      resultOption,
-    ],
-  },
-];
-
 /** How `moult` was started. */
 export interface MoultInvocation {
   /** The command-line arguments after `moult`, verbatim. */
@@ -169,54 +43,119 @@ export interface MoultInvocation {
   readonly services: readonly ServiceEntry[];
 }
 
-/** Adds the commands for an adopted cluster to a Commander command. */
-export function addClusterCommands(
-  program: Command,
-  invocation: MoultInvocation,
-  ended: (code: number) => void,
+/** A command line that names a command of the catalogue. */
+export interface ParsedCommand {
+  readonly command: ClusterCommand;
+  /** The environment or the adopted cluster. Empty for a release. */
+  readonly target: string;
+  /** The command's own operands, under the key that it declares. */
+  readonly operands: Readonly<Record<string, unknown>>;
+  readonly options: Readonly<Record<string, unknown>>;
+}
+
+/** The words with which a spelling selects a cluster. */
+interface Selector {
+  /** The first operand, its description, and its value in examples. */
+  readonly operand?: { readonly is: string; readonly says: string; readonly example: string };
+  /** The settings that flags may give. Default: all. */
+  readonly settings?: readonly (keyof Config)[];
+}
+
+const selectors: Readonly<Record<Spelling, Selector>> = {
+  defined: {
+    operand: { is: '<environment>', says: 'an environment of moult.config.ts', example: 'prod' },
+    settings: accessKeys,
+  },
+  adopted: {
+    operand: { is: '<cluster>', says: 'the name that was given to moult adopt', example: 'orders' },
+    settings: adoptedSettings,
+  },
+  release: {},
+};
+
+const jsonOptions = { always: alwaysJsonOption, document: documentOption, result: resultOption };
+
+/** Adds the commands of the catalogue that a spelling has. `launcher` precedes a command in its example. */
+export function addCatalogueCommands(
+  parent: Command,
+  { spelling, launcher }: { readonly spelling: Spelling; readonly launcher: string },
+  run: (parsed: ParsedCommand) => Promise<void>,
 ): void {
-  for (const { name, says, options, operands } of commands) {
-    const command = program.command(`${name} <cluster>`).description(says);
-    for (const option of options) command.addOption(option);
-    if (options.includes(noWrites)) command.addOption(verboseOption);
-    const operand = options.includes(image) ? 'orders --image ami-0123456789abcdef0' : 'orders';
-    withConfigFlags(command, adoptedSettings).addHelpText(
-      'after',
-      exampleText('moult cluster', name, operand),
-    );
-    if (operands !== undefined) command.argument(operands.are, operands.says);
-    command.action(async (cluster: string) => {
-      const flags: Readonly<Record<string, unknown>> = command.opts();
-      // The command's implementation is loaded on demand, to keep `--help` fast.
-      const { runClusterCommand: clusterWork } = await import('./run-cluster-command.js');
-      ended(
-        await clusterWork(name, {
-          cluster,
-          operands: command.args.slice(1),
-          options: flags,
-          ...invocation,
+  const { operand, settings } = selectors[spelling];
+  explainUnknownCommands(parent, launcher);
+  for (const command of catalogue.filter((one) => hasCommand(spelling, one))) {
+    const { name, summary, says, example, operands } = command;
+    const added = parent.command(name).description(says?.[spelling] ?? says?.default ?? summary);
+    if (operand !== undefined) added.argument(operand.is, operand.says);
+    if (operands !== undefined) added.argument(operands.are, operands.says);
+    for (const option of listOptions(command, spelling)) added.addOption(option);
+    if (spelling === 'defined') added.option('--cluster <name>', 'the cluster, if the file defines several');
+    withConfigFlags(added, settings)
+      .addHelpText(
+        'after',
+        exampleText(launcher, name, operand?.example ?? '', example?.[spelling] ?? example?.default ?? ''),
+      )
+      .action(() =>
+        run({
+          command,
+          target: operand === undefined ? '' : String(added.processedArgs[0]),
+          operands: operands === undefined ? {} : { [operands.key]: added.processedArgs.at(-1) as unknown },
+          options: added.opts(),
         }),
       );
-    });
   }
 }
 
-/** Adds `moult image check`, an alias of `moult cluster check-image`. */
-export function addImageCheckCommand(
-  program: Command,
+function listOptions({ options, json, progress }: ClusterCommand, spelling: Spelling): readonly Option[] {
+  return [
+    ...options.filter(({ spellings }) => spellings?.includes(spelling) ?? true).map(createOption),
+    ...(json === undefined ? [] : [jsonOptions[json]]),
+    ...(progress === undefined ? [] : [eventsOption]),
+    // A release always prints every step.
+    ...(progress === 'steps' && spelling !== 'release' ? [verboseOption] : []),
+  ];
+}
+
+/** The implementation is loaded on demand, to keep `--help` fast. */
+const loadRunner = (): Promise<typeof import('./run-command.js')> => import('./run-command.js');
+
+/** Adds the commands for the clusters of `moult.config.ts`. */
+export function addDefinedCommands(
+  top: Command,
   invocation: MoultInvocation,
   ended: (code: number) => void,
 ): void {
-  const command = program
+  addCatalogueCommands(top, { spelling: 'defined', launcher: 'moult' }, async (parsed) =>
+    ended(await (await loadRunner()).runOnDefinition(parsed, invocation)),
+  );
+}
+
+/** Adds the subcommands of `moult cluster`. */
+export function addClusterCommands(
+  group: Command,
+  invocation: MoultInvocation,
+  ended: (code: number) => void,
+): void {
+  addCatalogueCommands(group, { spelling: 'adopted', launcher: 'moult cluster' }, async (parsed) =>
+    ended(await (await loadRunner()).runOnAdoption(parsed, invocation)),
+  );
+}
+
+/** Adds `moult image check`, another spelling of `moult cluster check-image`. */
+export function addImageCheckCommand(
+  group: Command,
+  invocation: MoultInvocation,
+  ended: (code: number) => void,
+): void {
+  const command = group
     .command('check <image>')
     .description('alias of moult cluster check-image')
     .requiredOption('--cluster <name>', 'name of the adopted cluster');
   for (const option of [unusedYesOption, ...resultAndEvents]) command.addOption(option);
   withConfigFlags(command, adoptedSettings).action(
-    async (wanted: string, flags: Readonly<Record<string, unknown>> & { readonly cluster: string }) => {
-      const { runClusterCommand: clusterWork } = await import('./run-cluster-command.js');
-      const options = { ...flags, image: wanted };
-      ended(await clusterWork('check-image', { cluster: flags.cluster, options, ...invocation }));
+    async (image: string, options: { readonly cluster: string }) => {
+      const parsed = { command: checkImageCommand, target: options.cluster, operands: { image }, options };
+      ended(await (await loadRunner()).runOnAdoption(parsed, invocation));
     },
   );
 }

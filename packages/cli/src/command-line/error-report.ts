@@ -1,10 +1,21 @@
 import { ClusterError } from '@moult/operator/internal/api';
-import { recordFailure, say, toFailure, reportOutcome } from '@moult/operator/internal/errors';
+import {
+  CommandStopped,
+  stopCodes,
+  recordFailure,
+  say,
+  toFailure,
+  reportOutcome,
+} from '@moult/operator/internal/errors';
 
 /** Prints an error and returns its exit code. */
 export function sayError(thrown: unknown): number {
   // A command that stopped without an error, such as a halted run, has already printed why.
   if (thrown instanceof ClusterError && !('cause' in thrown)) return thrown.exitCode;
+  if (thrown instanceof CommandStopped) {
+    reportOutcome({ say }, thrown.outcome);
+    return stopCodes[thrown.kind];
+  }
   const error = thrown instanceof ClusterError ? thrown.cause : thrown;
   const { exitCode, sentences, reasons, next } = toFailure(error);
   reportOutcome({ say }, { lines: sentences, reasons, next });

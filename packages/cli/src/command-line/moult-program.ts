@@ -2,8 +2,12 @@ import { Command } from 'commander';
 import type { ServiceDefinition } from '@moult/service';
 import { listServices } from './services.js';
 import { adoptCommand } from './adopt-command.js';
-import { addClusterCommands, addImageCheckCommand, type MoultInvocation } from './cluster-commands.js';
-import { addDefinedCommands } from './defined-commands.js';
+import {
+  addClusterCommands,
+  addDefinedCommands,
+  addImageCheckCommand,
+  type MoultInvocation,
+} from './cluster-commands.js';
 import { exampleText } from './examples.js';
 import { addProjectCommands } from './project-commands.js';
 import { reportCommands } from './report-commands.js';
@@ -55,9 +59,9 @@ function buildMoultCommand(
     .addHelpText('after', exampleText('moult', 'report', 'open report.json'))
     .exitOverride();
   reportCommands(report, ended);
-  adoptCommand(top, flags, ended);
+  adoptCommand(top, flags);
   addServiceCommands(top, flags, ended);
-  addSnapshotCommands(top, flags, ended);
+  addSnapshotCommands(top, flags);
   const cluster = top.command('cluster').description('upgrade an adopted cluster').exitOverride();
   addClusterCommands(cluster, flags, ended);
   for (const sub of [...image.commands, ...report.commands, ...cluster.commands]) sub.exitOverride();

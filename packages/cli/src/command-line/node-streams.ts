@@ -17,14 +17,13 @@ function write(bytes: Uint8Array | string, stream: 'stdout' | 'stderr'): Promise
 export const printLogLine: LogListener = (line, node) =>
   write(`${terminalLine(`${node} ${line}`)}\n`, 'stdout');
 
-/** Connects this process's streams to a remote command. As with OpenSSH, the words are joined, and only a shell gets a terminal by default. */
-export async function withProcessStreams(
-  words: readonly string[],
-  { tty }: { readonly tty?: true },
-  run: (command: string | undefined, options: SshOptions) => Promise<number>,
-): Promise<number> {
+/** Connects this process's streams to a remote command. As with OpenSSH, only a shell gets a terminal by default. */
+export async function withProcessStreams<Value>(
+  { isShell, tty }: { readonly isShell: boolean; readonly tty: boolean },
+  run: (options: SshOptions) => Promise<Value>,
+): Promise<Value> {
   const { stdin, stdout, env } = process;
-  const hasTerminal = tty ?? (words.length === 0 && stdin.isTTY);
+  const hasTerminal = tty || (isShell && stdin.isTTY);
   const terminal: SshOptions['terminal'] = {
     type: env['TERM'] ?? 'vt100',
     rows: stdout.rows || 24,
@@ -37,8 +36,7 @@ export async function withProcessStreams(
     yield* stdin;
   }
   try {
-    const options = { input: readInput(), onOutput: write, ...(hasTerminal && { terminal }) };
-    return await run(words.length === 0 ? undefined : words.join(' '), options);
+    return await run({ input: readInput(), onOutput: write, ...(hasTerminal && { terminal }) });
   } finally {
     if (stdin.isRaw) stdin.setRawMode(false);
     stdin.destroy();

@@ -15,13 +15,13 @@ test.each<[string, Program, readonly string[], readonly string[]]>([
   [
     'moult',
     (args) => moultProgram(args, {}),
-    ['logs', 'ssh', 'connect', 'service print', 'cluster connect', 'cluster logs', 'cluster ssh'],
+    ['connect', 'logs', 'ssh', 'service print', 'cluster connect', 'cluster logs', 'cluster ssh'],
     ['apply', 'rollback', 'repair', 'build', 'image build', 'adopt', 'cluster upgrade', 'cluster resume'],
   ],
   [
     'a release',
     (args) => releaseProgram(release, args, {}),
-    ['connect'],
+    ['connect', 'logs', 'ssh'],
     ['create', 'upgrade', 'rollback', 'replace', 'resume', 'abort', 'backup', 'restore', 'destroy'],
   ],
   ['infra-setup', (args) => runSetupProgram(args, {}), [], ['create']],

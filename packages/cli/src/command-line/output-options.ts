@@ -3,6 +3,9 @@ import { type Command, Option } from 'commander';
 /** The `--json` option for a command without command-specific JSON output. `runProgram` then prints a generic result document. */
 export const resultOption: Option = new Option('--json', 'print the result as JSON');
 
+/** `--json` for a command that prints its own document. */
+export const documentOption: Option = new Option('--json', 'print the result as JSON');
+
 /** `--json` for a command whose output is always JSON, so that a script can pass the option to any command. */
 export const alwaysJsonOption: Option = new Option('--json', 'no effect: the output is always JSON');
 

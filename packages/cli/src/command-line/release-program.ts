@@ -1,9 +1,7 @@
 import { Command } from 'commander';
 import { builtInServices } from '../built-in.js';
 import type { ClusterRelease } from '@moult/operator/internal';
-import { withConfigFlags } from '@moult/operator/internal/flags';
-import { exampleText } from './examples.js';
-import { releaseCommands } from './release-commands.js';
+import { addCatalogueCommands } from './cluster-commands.js';
 import { runProgram } from './run-program.js';
 
 /** A release that is loaded on demand, to keep `--help` fast. */
@@ -26,30 +24,14 @@ export async function releaseProgram(
         `creates a cluster with the image ${image.name} ${image.version}, and upgrades it; its data stays`,
       )
       .version(published.version);
-    for (const one of releaseCommands) {
-      const command = top.command(one.name).description(one.says);
-      for (const option of one.options) command.addOption(option);
-      withConfigFlags(command).addHelpText('after', exampleText(`ENV=prod ${name}`, one.name));
-      if (one.operands !== undefined) command.argument(one.operands.are, one.operands.says);
-      command.action(async () => {
-        const { args: operands } = command;
-        const options: Readonly<Record<string, unknown>> = command.opts();
-        const [loaded, { runReleaseCommand: work }] = await Promise.all([
-          'load' in release ? release.load() : release,
-          import('./run-release-command.js'),
-        ]);
-        ended(
-          await work(one.name, {
-            release: loaded,
-            args: args.slice(1),
-            environment,
-            options,
-            operands,
-            serviceNames: builtInServices.map((service) => service.name),
-          }),
-        );
-      });
-    }
+    addCatalogueCommands(top, { spelling: 'release', launcher: `ENV=prod ${name}` }, async (parsed) => {
+      const [loaded, { runOnRelease }] = await Promise.all([
+        'load' in release ? release.load() : release,
+        import('./run-command.js'),
+      ]);
+      const serviceNames = builtInServices.map((service) => service.name);
+      ended(await runOnRelease(parsed, { release: loaded, args: args.slice(1), environment, serviceNames }));
+    });
     return top;
   }, args);
 }

@@ -18,10 +18,10 @@ import {
   readTerraformState,
   type TerraformInstances,
 } from '@moult/operator/internal';
-import { recordResult } from '@moult/operator/internal/errors';
+import { CommandStopped, recordResult } from '@moult/operator/internal/errors';
 import type { AdoptOptions } from './adopt-command.js';
 import type { MoultInvocation } from './cluster-commands.js';
-import { CommandFailed, type ExitCode } from '@moult/service';
+import { CommandFailed } from '@moult/service';
 
 /** Size limit of a Terraform state file (MiB). Even a large account's state has only a few megabytes. */
 const longestState = 256;
@@ -31,11 +31,11 @@ export interface AdoptInvocation extends MoultInvocation {
   readonly options: AdoptOptions;
 }
 
-/** Runs `moult adopt` and returns its exit code. */
+/** Runs `moult adopt`. */
 export async function runAdoptCommand(
   name: string,
   { options, args, environment, services }: AdoptInvocation,
-): Promise<ExitCode> {
+): Promise<void> {
   // Refuses an unsuitable service before the first AWS call.
   if (options.service !== undefined) await loadAdoptableService(services, options.service);
   const meant = instanceSelection(options);
@@ -63,14 +63,13 @@ export async function runAdoptCommand(
     if (options.moveData === true) {
       const before = await surveyCluster(account, { ...asked, rootData: 'to-move' });
       const checked = await checkBeforeMove(account, adoption, before);
-      const moved = await moveRootData(account, {
+      await moveRootData(account, {
         name,
         survey: checked.survey,
         confirm,
         acceptedDowntime: options.acceptDowntime,
         acceptedLosses: options.acceptLoss,
       });
-      if (moved !== 0) return moved;
       // Reuses the user's answer to whether Terraform manages the instances, so that the adoption does not prompt again. The given
       // Terraform state is not checked again either, because it predates the new volumes.
       terraform = checked.terraform;
@@ -82,7 +81,12 @@ export async function runAdoptCommand(
       survey: () => surveyCluster(account, asked),
       confirm,
     };
-    return adopt(account, request, options.json === true ? printJson : recordResult);
+    const show = options.json === true ? printJson : recordResult;
+    const findings = await adopt(account, request).catch((error: unknown) => {
+      if (error instanceof CommandStopped && error.result !== undefined) show(error.result);
+      throw error;
+    });
+    show(findings);
   });
 }
 

@@ -5,11 +5,7 @@ import { exampleText } from './examples.js';
 import { resultOption } from './output-options.js';
 
 /** Adds `snapshot decrypt` to the `moult` command. */
-export function addSnapshotCommands(
-  program: Command,
-  invocation: MoultInvocation,
-  ended: (code: number) => void,
-): void {
+export function addSnapshotCommands(program: Command, invocation: MoultInvocation): void {
   const command = program
     .command('snapshot')
     .description('decrypt a snapshot that an upgrade saved on this machine')
@@ -25,7 +21,7 @@ export function addSnapshotCommands(
       // The command's implementation is loaded on demand, to keep `--help` fast.
       const { decryptSnapshot, hintsFor } = await import('@moult/operator/internal');
       const hints = hintsFor('CLUSTER', { ...invocation, options });
-      ended(await decryptSnapshot({ ...invocation, options, hints }, { file, out: options.out }));
+      await decryptSnapshot({ ...invocation, options, hints }, { file, out: options.out });
     },
   );
 }

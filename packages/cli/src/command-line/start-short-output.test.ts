@@ -5,8 +5,7 @@ import { say } from '@moult/operator/internal/errors';
 import { Command } from 'commander';
 import { expect, onTestFinished, test } from 'vitest';
 import { captureOutput } from '../testing/capture-output.js';
-import { addClusterCommands } from './cluster-commands.js';
-import { addDefinedCommands } from './defined-commands.js';
+import { addClusterCommands, addDefinedCommands } from './cluster-commands.js';
 import { runProgram } from './run-program.js';
 
 const message = 'a message that is wider than the terminal';

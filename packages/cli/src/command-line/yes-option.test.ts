@@ -41,7 +41,7 @@ async function acceptsHostKey(answer: string | null): Promise<boolean> {
   const decisions: boolean[] = [];
   vi.spyOn(operator, 'terminalOf').mockReturnValue(terminal);
   vi.spyOn(operator, 'withAccount').mockImplementation((_, work) => work(account));
-  vi.spyOn(operator, 'adopt').mockImplementation((_, { survey }) => survey().then(() => 0));
+  vi.spyOn(operator, 'adopt').mockImplementation((_, { survey }) => survey() as never);
   vi.spyOn(operator, 'surveyCluster').mockImplementation(async (_, { login }) => {
     decisions.push((await login.confirmKeys?.(['kv-1: ssh-ed25519 SHA256:unknown'])) ?? false);
     return {} as never;

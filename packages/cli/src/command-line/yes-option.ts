@@ -1,7 +1,6 @@
-import { Option } from 'commander';
+import { unusedYesOption as declaration } from '@moult/operator/internal/catalogue';
+import type { Option } from 'commander';
+import { createOption } from './create-option.js';
 
-/** `--yes` for a command that changes something without a confirmation prompt, so that a script can pass it to every such command. */
-export const unusedYesOption: Option = new Option(
-  '--yes',
-  'no effect: this command asks for no confirmation',
-);
+/** `--yes` for a command that changes something without a confirmation prompt. */
+export const unusedYesOption: Option = createOption(declaration);

@@ -2,15 +2,14 @@ import { resolve } from 'node:path';
 import { Readable, Writable } from 'node:stream';
 import { commandEnvironment } from '@moult/aws/internal';
 import { terminalLine } from '@moult/image-builder/internal';
-import {
-  type ClusterDefinition,
-  resolveDefinedCluster,
-  loadClusters,
-  locateCluster,
-  selectCluster,
-} from '@moult/operator/internal';
+import { type ClusterDefinition, loadClusters, selectCluster } from '@moult/operator/internal';
 import { ClusterError, type ClusterIo, type OpenClusterOptions } from '@moult/operator/internal/api';
-import { createClusterCommands, type Frontend, onAbort } from '@moult/operator/internal/cluster';
+import {
+  createClusterCommands,
+  type Frontend,
+  locateInProject,
+  onAbort,
+} from '@moult/operator/internal/cluster';
 import { toFailure } from '@moult/operator/internal/errors';
 import { CommandFailed } from '@moult/service';
 import { eventBody } from '../command-line/json-output.js';
@@ -36,8 +35,8 @@ export async function openDefinedCluster(
   const cluster = createClusterCommands({
     name,
     environment,
-    load: async (scope, [command = '', ...rest]) => {
-      const args = [command, environment, ...rest, '--cluster', name];
+    locate: async (command, [, ...rest]) => {
+      const args = [command.name, environment, ...rest, '--cluster', name];
       const invocation = {
         args,
         options: {},
@@ -45,11 +44,7 @@ export async function openDefinedCluster(
         services: listServices(folder),
         folder,
       };
-      return (scope === 'whole' ? resolveDefinedCluster : locateCluster)(
-        invocation,
-        await select(scope, name),
-        environment,
-      );
+      return locateInProject(invocation, await select(command.scope ?? 'access', name), environment, command);
     },
     openFrontend: (stop, fail) => createFrontend(folder, io, stop, fail),
     confirm: (question, prompt) => confirm(io, question, prompt.signal),

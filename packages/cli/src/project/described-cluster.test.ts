@@ -65,7 +65,7 @@ test.each([
 test('init names a described service like a built-in one, and offers only those that can be created', async () => {
   const { folder, invocation } = await createProject();
   await expect(init(invocation, 'unknown')).rejects.toThrow(/^(?!.*vault).*postgres.*zookeeper.*ledger/);
-  await expect(init(invocation, 'vault')).rejects.toThrow('Name one of');
+  await expect(init(invocation, 'vault')).rejects.toThrow('can only be adopted');
   await init(invocation, 'ledger');
   expect(await readFile(join(folder, 'moult.config.ts'), 'utf8')).toContain(
     "{ name: 'ledger', version: '1.0.0' }",

@@ -11,6 +11,7 @@ import {
   loadClusters,
 } from '@moult/operator/internal';
 import { recordResult, say, reportOutcome } from '@moult/operator/internal/errors';
+import { findNearest } from '@moult/operator/internal/catalogue';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { githubFiles } from './github-workflows.js';
 import { packageManagerOf } from './package-manager.js';
@@ -72,10 +73,12 @@ async function buildDefinition(
 ): Promise<ClusterDefinition> {
   const { name, serviceVersion }: InitOptions = invocation.options;
   const entry = invocation.services.find((one) => one.name === given?.toLowerCase());
-  if (entry?.images === undefined) {
-    const known = (await listCreatable(invocation)).join(', ');
-    throw CommandFailed.of('invalid-input', 1, `Name one of the services ${known}: moult init SERVICE.`);
-  }
+  if (entry?.images === undefined)
+    throw CommandFailed.of(
+      'invalid-input',
+      1,
+      explainService(given ?? '', entry !== undefined, await listCreatable(invocation)),
+    );
   const region = variable(invocation.environment, 'AWS_REGION');
   const { defaultVersion, production } = await entry.images();
   const prod = production && {
@@ -90,6 +93,13 @@ async function buildDefinition(
   });
   await resolveDefinedCluster(invocation, definition, null);
   return definition;
+}
+
+function explainService(given: string, isKnown: boolean, creatable: readonly string[]): string {
+  if (isKnown) return `Clusters of ${given} can only be adopted: moult adopt NAME.`;
+  const nearest = findNearest(given, creatable);
+  if (nearest !== undefined) return `There is no service ${given}. Did you mean moult init ${nearest}?`;
+  return `Name one of the services ${creatable.join(', ')}: moult init SERVICE.`;
 }
 
 /** The names of the services whose clusters Moult can create. A description that is invalid or has no recipe is left out. */

@@ -3,11 +3,13 @@ import { sources } from '@moult/operator/internal';
 import type { ExitCode } from '@moult/service';
 import { Command } from 'commander';
 import { adoptCommand } from '../command-line/adopt-command.js';
-import { addClusterCommands } from '../command-line/cluster-commands.js';
-import { addDefinedCommands } from '../command-line/defined-commands.js';
+import {
+  addCatalogueCommands,
+  addClusterCommands,
+  addDefinedCommands,
+} from '../command-line/cluster-commands.js';
 import { addImageCommands } from '../command-line/image-commands.js';
 import { addProjectCommands } from '../command-line/project-commands.js';
-import { releaseCommands } from '../command-line/release-commands.js';
 import { reportCommands } from '../command-line/report-commands.js';
 import { addServiceCommands } from '../command-line/service-commands.js';
 import { addSnapshotCommands } from '../command-line/snapshot-commands.js';
@@ -34,11 +36,7 @@ export function definedCommandList(): string {
 /** The list of a ready-made release's commands. Commands that are identical for a defined cluster are listed by name only. */
 export function releaseCommandList(): string {
   const program = new Command('');
-  for (const { name, says, options, operands } of releaseCommands) {
-    const command = program.command(name).description(says);
-    if (operands !== undefined) command.argument(operands.are);
-    for (const option of options) command.addOption(option);
-  }
+  addCatalogueCommands(program, { spelling: 'release', launcher: '' }, () => Promise.resolve());
   return listWithoutShared(program.commands);
 }
 
@@ -50,14 +48,14 @@ export function moultCommandList(): string {
   addImageCommands(program.command('image'), context);
   reportCommands(program.command('report'), () => undefined);
   addServiceCommands(program, invocation, () => undefined);
-  addSnapshotCommands(program, invocation, () => undefined);
+  addSnapshotCommands(program, invocation);
   return listCommands(program.commands.flatMap(({ commands }) => commands));
 }
 
 /** The list of the commands for adopted clusters. Commands that are identical for a defined cluster are listed by name only. */
 export function adoptedCommandList(): string {
   const program = new Command('');
-  adoptCommand(program, invocation, () => undefined);
+  adoptCommand(program, invocation);
   const cluster = new Command('cluster');
   addClusterCommands(cluster, invocation, () => undefined);
   return listWithoutShared([...program.commands, ...cluster.commands]);

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { toExitCode } from '../testing/to-exit-code.js';
 import { type AdoptedCluster, adoptedSchema, readAdopted } from './cluster/record.js';
 import { withSavedRoute } from './cluster/saved-route.js';
 import type { ClusterSurvey } from './survey/survey-cluster.js';
@@ -48,9 +49,9 @@ async function adopted(
   const account = { ...adoptedAccount(store), ...(via === undefined ? {} : { via }) };
   const left = [...(answers ?? [])];
   const ask = answers === undefined ? null : () => Promise.resolve(left.shift() ?? false);
-  const code = await adopt(
+  const code = await toExitCode(
     account,
-    {
+    adopt(account, {
       name: 'kv',
       survey: () => Promise.resolve(healthy),
       terraform: 'none',
@@ -58,8 +59,7 @@ async function adopted(
       confirm: () => Promise.resolve(true),
       ask,
       ...request,
-    },
-    () => undefined,
+    }),
   );
   const record = () => readAdopted(account.clients.s3, 'state', 'kv');
   return { code, lines: account.lines, store, record };

@@ -22,8 +22,8 @@ import {
   judgeTerraform,
   type TerraformInstances,
 } from './survey/terraform-state.js';
-import { CommandFailed, type ExitCode } from '@moult/service';
-import { reportOutcome } from '../program/outcome.js';
+import { CommandFailed } from '@moult/service';
+import { CommandStopped, reportOutcome } from '../program/outcome.js';
 
 /** The input of `moult adopt`. */
 export interface AdoptRequest {
@@ -54,26 +54,29 @@ export interface Adoption {
 
 /**
  * Surveys a cluster that Moult did not create, prints the findings, and records the cluster after confirmation. The cluster is not changed.
- * Returns 4 if Moult cannot upgrade it as it is.
+ *
+ * @throws {CommandStopped} with the findings, if Moult cannot upgrade the cluster as it is or the operator declines.
  */
-export async function adopt(
-  account: Account,
-  request: AdoptRequest,
-  answer: (adoption: Adoption) => void,
-): Promise<ExitCode> {
+export async function adopt(account: Account, request: AdoptRequest): Promise<Adoption> {
   const { say, hints } = account;
   const name = await freeName(account, request.name);
   const survey = await request.survey();
   const further = await collectFurtherFindings(account, survey, request.state);
   const findings = withMemberNames(survey, [...survey.findings, ...further]);
   for (const line of [...surveyLines(survey), ...findingLines(findings)]) say(line);
-  const end = (cluster: AdoptedCluster | null, adopted: boolean): void =>
-    answer({ adopted, cluster, members: survey.members, findings });
+  const describeEnd = (cluster: AdoptedCluster | null, adopted: boolean): Adoption => ({
+    adopted,
+    cluster,
+    members: survey.members,
+    findings,
+  });
   if (survey.found === null || findings.some(({ kind }) => kind === 'refused')) {
     const lines = ['nothing was written: fix what is marked ✗, and adopt it again'];
-    reportOutcome(account, { lines, reasons: obstacleReasons(findings) });
-    end(null, false);
-    return 4;
+    throw new CommandStopped(
+      'refused',
+      { lines, reasons: obstacleReasons(findings) },
+      describeEnd(null, false),
+    );
   }
   const terraform = await determineTerraformUse(account, request);
   if (terraform !== 'none' && request.state === null && request.dataMoved !== true)
@@ -82,9 +85,11 @@ export async function adopt(
     );
   const cluster = adoptedSchema.parse({ version: 1, name, ...survey.found, terraform });
   if (!(await request.confirm(question(cluster)))) {
-    reportOutcome(account, { lines: ['nothing was written'], reasons: ['declined'] });
-    end(cluster, false);
-    return 1;
+    throw new CommandStopped(
+      'declined',
+      { lines: ['nothing was written'], reasons: ['declined'] },
+      describeEnd(cluster, false),
+    );
   }
   await write(account, cluster, survey);
   say(
@@ -98,8 +103,7 @@ export async function adopt(
   ])
     say(line);
   reportOutcome(account, { lines: [], next: hints.other('plan', '--image ami-…') });
-  end(cluster, true);
-  return 0;
+  return describeEnd(cluster, true);
 }
 
 function question(cluster: AdoptedCluster): string {

@@ -2,8 +2,8 @@ import { DescribeSnapshotsCommand } from '@aws-sdk/client-ec2';
 import { S3Pins } from '@moult/aws';
 import { makeTrialMachine, packNodeFiles, tryImage } from '@moult/aws/internal';
 import { errorMessage, type Image } from '@moult/rolling-upgrade/internal';
-import { CommandFailed, type ExitCode } from '@moult/service';
-import { reportOutcome } from '../program/outcome.js';
+import { CommandFailed } from '@moult/service';
+import { CommandStopped } from '../program/outcome.js';
 import type { Account } from './cluster/account.js';
 import { loadAdoptableService } from './cluster/services.js';
 import { type AdoptedCluster, adoptedPlace, splitByUnit } from './cluster/record.js';
@@ -21,7 +21,7 @@ import { modelNode, pollTrial, withTrial, withTrialLease } from './trial.js';
 
 /**
  * Tests an image on two trial instances that cannot reach the members. Without a data volume, the service must not start; with a copy of a
- * node's data, it must start by itself. Ends with 4 unless both tests pass. `snapshot` is an existing snapshot of a data volume to use.
+ * node's data, it must start by itself. It is refused unless both tests pass. `snapshot` is an existing snapshot of a data volume to use.
  * Both tests are repeated for each systemd unit that the nodes run.
  */
 export async function checkImage(
@@ -29,7 +29,7 @@ export async function checkImage(
   cluster: AdoptedCluster,
   image: Image,
   snapshot?: string,
-): Promise<ExitCode> {
+): Promise<void> {
   if (image.status === 'revoked')
     throw CommandFailed.of('image-not-releasable', 4, `The image ${image.id} is revoked.`);
   return withTrialLease(account, cluster, async (leased) => {
@@ -46,11 +46,9 @@ export async function checkImage(
       results.push([candidate, verdict]);
     }
     for (const [index, group] of splitByUnit(owner).entries()) {
-      const code = await bootWithData(leased, { cluster: group, image }, index === 0 ? snapshot : undefined);
-      if (code !== 0) return code;
+      await bootWithData(leased, { cluster: group, image }, index === 0 ? snapshot : undefined);
     }
     for (const [candidate, verdict] of results) refuseUndecided(candidate, verdict);
-    return 0;
   });
 }
 
@@ -92,7 +90,7 @@ async function bootWithData(
   account: Account,
   candidate: Candidate,
   snapshot: string | undefined,
-): Promise<ExitCode> {
+): Promise<void> {
   const { cluster, image } = candidate;
   const { leaveCommand = [] } = (await loadAdoptableService(account.services, cluster.service)).adoption;
   const packedFiles = await readFilesOfModelNode(account, cluster);
@@ -110,10 +108,9 @@ async function bootWithData(
   });
   if (answer.kind === 'done') {
     account.say(`✓ ${cluster.unit} starts on the existing data`);
-    return 0;
+    return;
   }
   // A refused SSH login is blamed on the image, but a trial instance that never responded may be a network problem.
   if (!wasReached && answer.kind !== 'refused') throw trialUnreachable(answer.because);
-  reportOutcome(account, { lines: [`✗ ${answer.because}`], reasons: ['image-check-failed'] });
-  return 4;
+  throw new CommandStopped('refused', { lines: [`✗ ${answer.because}`], reasons: ['image-check-failed'] });
 }

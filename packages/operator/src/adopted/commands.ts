@@ -1,7 +1,7 @@
 import { rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { removeObjects } from '@moult/aws/internal';
-import { CommandFailed, type ExitCode } from '@moult/service';
+import { CommandFailed } from '@moult/service';
 import { observeCurrentRun } from '../operations/current-run.js';
 import {
   describeUnfinished,
@@ -42,7 +42,7 @@ export async function releaseAdopted(
   account: Account,
   cluster: AdoptedCluster,
   snapshots: 'keep' | 'remove',
-): Promise<ExitCode> {
+): Promise<void> {
   const { hints } = account;
   // A live run holds the lease, and its refusal says more than that the lease is taken.
   await admitCommand({
@@ -59,7 +59,7 @@ async function removeRecords(
   account: Account,
   cluster: AdoptedCluster,
   snapshots: 'keep' | 'remove',
-): Promise<ExitCode> {
+): Promise<void> {
   const records = runRecordsOf(account, cluster);
   const last = await observeCurrentRun(records);
   const finalization = unfinishedFinalization(await readFinalizations(records));
@@ -85,7 +85,6 @@ async function removeRecords(
   account.say(
     `${cluster.name} is no longer adopted: its record was deleted, and the cluster was not changed`,
   );
-  return 0;
 }
 
 async function isThere(path: string): Promise<boolean> {

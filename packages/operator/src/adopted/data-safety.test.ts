@@ -30,12 +30,12 @@ test('pruning deletes only expired snapshots that no rollback needs', async () =
 
 /** A simulated cluster whose user data formats the data disk, and a plan from before the user data changed. */
 async function withHarmfulUserData() {
-  const { scenario, session, stopped, lines } = await adoptedScenario('#!/bin/sh\nmkfs.ext4 /dev/sdf\n');
+  const { scenario, session, stopped } = await adoptedScenario('#!/bin/sh\nmkfs.ext4 /dev/sdf\n');
   const plan = await scenario.mustPlan('upgrade', '2');
   const cluster = await managedOf(session);
   const planned = { kind: 'planned', plan, seen: await scenario.observe() } as const;
   const rollout = { target: adoptedTarget(session, { image: plan.image }), planned, last: cluster.last };
-  return { cluster, rollout, stopped, lines };
+  return { cluster, rollout, stopped };
 }
 
 test('no upgrade is planned if user data would format the data disk', async () => {
@@ -46,15 +46,19 @@ test('no upgrade is planned if user data would format the data disk', async () =
 });
 
 test('a run halts before it stops a member whose user data would format the data disk', async () => {
-  const { cluster, rollout, stopped, lines } = await withHarmfulUserData();
-  expect(await startRun(assignCluster(cluster, 'upgrade'), rollout)).toBe(3);
-  expect(lines).toContain('reason: halted');
+  const { cluster, rollout, stopped } = await withHarmfulUserData();
+  await expect(startRun(assignCluster(cluster, 'upgrade'), rollout)).rejects.toMatchObject({
+    kind: 'needs-operator',
+    outcome: { reasons: expect.arrayContaining(['halted']) as unknown },
+  });
   expect(stopped).toEqual([]);
 });
 
 test('an adopted cluster’s run does not begin if another one began after it was planned', async () => {
   const { cluster, rollout } = await withHarmfulUserData();
-  await startRun(assignCluster(cluster, 'upgrade'), rollout);
+  await expect(startRun(assignCluster(cluster, 'upgrade'), rollout)).rejects.toMatchObject({
+    kind: 'needs-operator',
+  });
   const later = { ...cluster, runner: { ...cluster.runner, now: () => new Date(1_000) } };
   await expect(startRun(assignCluster(later, 'upgrade'), rollout)).rejects.toMatchObject({
     exitCode: 3,
@@ -74,7 +78,9 @@ function rootDataSurvey(findings: readonly object[]): ClusterSurvey {
 test('data is not moved off root volumes if the survey found a blocker', async () => {
   const survey = rootDataSurvey([{ kind: 'refused', reason: 'user-data-destroys-data', says: 'mkfs' }]);
   const confirm = () => Promise.resolve(false);
-  expect(await moveRootData(adoptedAccount(), { name: 'kv', survey, confirm })).toBe(4);
+  await expect(moveRootData(adoptedAccount(), { name: 'kv', survey, confirm })).rejects.toMatchObject({
+    kind: 'refused',
+  });
 });
 
 test('data is not moved off root volumes while another runner holds the lease', async () => {

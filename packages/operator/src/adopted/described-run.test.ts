@@ -23,7 +23,7 @@ async function upgrade(
   const target = adoptedTarget(session, await scenario.mustPlan('upgrade', '2'));
   const planned = await planRollout(target, { intent: 'upgrade', last });
   if (planned.kind !== 'planned') throw new Error('nothing was planned');
-  expect(await startRun(assignCluster(cluster, 'upgrade'), { target, planned, last })).toBe(0);
+  await startRun(assignCluster(cluster, 'upgrade'), { target, planned, last });
   return planned.plan.hash;
 }
 

@@ -15,6 +15,7 @@ import { rollBackCluster } from '../rollout/rollback.js';
 import { startRun } from '../rollout/run-rollout.js';
 import { printClusterStatus } from '../rollout/status.js';
 import { type AdoptedScenario, adoptedScenario, managedOf } from '../testing/adopted-scenario.js';
+import { toExitCode } from '../testing/to-exit-code.js';
 import { readManagedAdopted, runRecordsOf } from './managed-adopted.js';
 import { adoptedTarget } from './adopted-target.js';
 
@@ -25,11 +26,8 @@ async function upgrade({ scenario, session }: AdoptedScenario, onEvent?: Runner[
   const target = adoptedTarget(session, { image, serviceVersion });
   const planned = await planRollout(target, { intent: 'upgrade', last });
   if (planned.kind !== 'planned') throw new Error('nothing was planned');
-  return startRun(assignCluster({ ...cluster, runner: { ...cluster.runner, onEvent } }, 'upgrade'), {
-    target,
-    planned,
-    last,
-  });
+  const assigned = assignCluster({ ...cluster, runner: { ...cluster.runner, onEvent } }, 'upgrade');
+  return toExitCode(cluster.runner, startRun(assigned, { target, planned, last }));
 }
 
 /** The report of the run with this intent. */
@@ -71,7 +69,7 @@ test('status of an adopted cluster uses the service’s terms', async () => {
   const account = { ...session.account, services: [{ name: 'etcd', load }] };
   const cluster = await managedOf({ ...session, account, opened: { ...session.opened, roleNames } });
   expect(cluster.runner.roleNames).toEqual(roleNames);
-  await printClusterStatus(cluster, () => undefined);
+  await printClusterStatus(cluster);
   expect(lines.filter((line) => line.includes(', primary'))).toHaveLength(2);
   expect(lines.join('\n')).not.toMatch(/leader|voter|term \d/);
 });
@@ -96,11 +94,9 @@ test('a resumed run is verified too, and its report keeps the state from before 
     interrupts: { ...session.account.interrupts, readStopRequest },
   } as const;
   expect(await upgrade({ ...world, session: { ...session, account } })).toBe(130);
-  const situations: string[] = [];
-  await printClusterStatus(await managedOf(session), ({ situation }) => situations.push(situation));
-  expect(situations).toEqual(['under-way']);
+  expect(await printClusterStatus(await managedOf(session))).toMatchObject({ situation: 'under-way' });
 
-  expect(await controlRun(await managedOf(session), { kind: 'resume', because: 'test' })).toBe(0);
+  await controlRun(await managedOf(session), { kind: 'resume', because: 'test' });
   const report = await reportOf(world);
   expect(finalCheck(report)).toBe('yes');
   expect(report.changed.image.from).toMatchObject({ id: 'ami-1' });
@@ -156,7 +152,7 @@ test('a rollback converges although the data disks are full', async () => {
   world.scenario.rules.wayBack = () => ({ kind: 'allowed' });
   await upgrade(world);
   fillDisks(world);
-  expect(await rollBackCluster(await managedOf(world.session))).toBe(0);
+  await rollBackCluster(await managedOf(world.session));
   expect((await reportOf(world, 'rollback')).verdict).toMatchObject({ kind: 'passed' });
 });
 
@@ -176,7 +172,7 @@ test('a rollback updates the report of the run that it aborts', async () => {
   world.scenario.world.service.sickImages.add('ami-2');
   expect(await upgrade(world)).toBe(3);
   const halted = await reportOf(world);
-  expect(await rollBackCluster(await managedOf(world.session))).toBe(0);
+  await rollBackCluster(await managedOf(world.session));
   expect([halted.verdict, (await reportOf(world)).verdict].map((verdict) => JSON.stringify(verdict))).toEqual(
     [expect.stringContaining('halted'), expect.stringContaining('aborted')],
   );
@@ -190,6 +186,6 @@ test('the nodes that an aborted rollback left out are restored by repeating it',
 test('status prints the last run before it needs the nodes', async () => {
   const { session, lines } = await adoptedScenario('');
   const cluster = await readManagedAdopted(session, () => Promise.reject(new Error('no SSH key')));
-  await expect(printClusterStatus(cluster, () => undefined)).rejects.toThrow('no SSH key');
+  await expect(printClusterStatus(cluster)).rejects.toThrow('no SSH key');
   expect(lines).toEqual(['no run is on record here']);
 });

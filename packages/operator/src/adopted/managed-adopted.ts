@@ -29,10 +29,10 @@ import { describeSuspension, resumeGroups } from './suspended-groups.js';
 /** The options of a command for an adopted cluster. */
 export interface AdoptedOptions {
   /** The target image: an AMI id, an AMI name or an SSM parameter. Without it, `upgrade` can only resume a run. */
-  readonly image?: string;
-  readonly serviceVersion?: string;
+  readonly image?: string | undefined;
+  readonly serviceVersion?: string | undefined;
   /** False turns the write probe off. */
-  readonly writes?: boolean;
+  readonly writes?: boolean | undefined;
   /** The names of the data that may be unavailable while a node is stopped. */
   readonly acceptDowntime?: readonly string[] | undefined;
   /** The names of the state that may be lost. */

@@ -1,6 +1,5 @@
 import { pinHostKeys } from './adopt.js';
-import type { ExitCode } from '@moult/service';
-import { reportDeclined, reportOutcome } from '../program/outcome.js';
+import { CommandStopped, createDecline } from '../program/outcome.js';
 import { emptyObservation } from '../rollout/members.js';
 import { recordAcceptedLoss } from '../rollout/record-loss.js';
 import type { Account } from './cluster/account.js';
@@ -29,32 +28,31 @@ export interface MoveRequest {
 
 /**
  * Moves data from root volumes to separate volumes, one node at a time and the leader last. The next node is stopped once all members are healthy again.
- * An interrupted move resumes when the command is run again. Returns 4 if there are blockers.
+ * An interrupted move resumes when the command is run again. It is refused if there are blockers.
  */
 export async function moveRootData(
   account: Account,
   { name, survey, confirm, ...accepted }: MoveRequest,
-): Promise<ExitCode> {
+): Promise<void> {
   const { found, instances, members } = survey;
   const findings = [...survey.findings, ...(found === null ? [] : await findGroupBlockers(account, found))];
   const roots = new Set(instances.flatMap(({ root }) => root ?? []));
   const nodes = (found?.nodes ?? []).filter(({ volume }) => roots.has(volume));
   if (found === null || findings.some(({ kind }) => kind === 'refused')) {
     for (const line of findingLines(findings)) account.say(line);
-    reportOutcome(account, {
+    throw new CommandStopped('refused', {
       lines: ['nothing was moved: fix what is marked ✗ first'],
       reasons: obstacleReasons(findings),
     });
-    return 4;
   }
   const cluster: AdoptedCluster = { version: 1, name, ...found, terraform: 'none' };
   if (nodes.length === 0) {
     // A command that was killed after the last node may have left Auto Scaling suspended.
     await resumeGroups(account, cluster);
-    return 0;
+    return;
   }
   const question = `Stop ${String(nodes.length)} members, one after the other, and move their data to new volumes?`;
-  if (!(await confirm(question))) return reportDeclined(account);
+  if (!(await confirm(question))) throw createDecline();
   await pinHostKeys(account, name, survey);
   const leads = (node: MemberNode): boolean =>
     members.some((one) => one.name === node.name && one.role === 'leader');
@@ -95,5 +93,4 @@ export async function moveRootData(
   account.say(
     `the data is now on separate volumes${lacksMemberId ? '' : ', and every member kept its identity'}`,
   );
-  return 0;
 }

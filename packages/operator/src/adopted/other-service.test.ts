@@ -7,6 +7,7 @@ import { expect, test } from 'vitest';
 import { adoptable, adoptedAccount } from '../testing/adopted-account.js';
 import { awsClients } from '../testing/aws-clients.js';
 import { MemoryObjects } from '../testing/memory-objects.js';
+import { toExitCode } from '../testing/to-exit-code.js';
 import { adopt } from './adopt.js';
 import type { Account } from './cluster/account.js';
 import { readAdopted } from './cluster/record.js';
@@ -150,10 +151,9 @@ function surveyLedger(account: Account, facts: object = {}, acceptedLosses: read
 async function adoptLedger(account: Account, stop = '') {
   const survey = () => surveyLedger(account, { stop });
   const confirm = () => Promise.resolve(true);
-  await adopt(
+  await toExitCode(
     account,
-    { name: 'books', survey, terraform: 'none', state: null, confirm, ask: null },
-    () => undefined,
+    adopt(account, { name: 'books', survey, terraform: 'none', state: null, confirm, ask: null }),
   );
   return readAdopted(account.clients.s3, account.stateBucket, 'books');
 }

@@ -11,6 +11,7 @@ import { printClusterStatus } from '../rollout/status.js';
 import { adoptedScenario, managedOf } from '../testing/adopted-scenario.js';
 import { clusterTags } from '../testing/recorded-session.js';
 import { instanceSurvey } from '../testing/surveys.js';
+import { toExitCode } from '../testing/to-exit-code.js';
 import { adopt } from './adopt.js';
 import { adoptedTarget } from './adopted-target.js';
 import { checkImage } from './check-image.js';
@@ -40,7 +41,7 @@ async function createWorld() {
     const target = adoptedTarget(session, { image, serviceVersion });
     const planned = await planRollout(target, { intent: 'upgrade', last });
     if (planned.kind !== 'planned') throw new Error('nothing was planned');
-    return startRun(assignCluster(cluster, 'upgrade'), { target, planned, last });
+    return toExitCode(cluster.runner, startRun(assignCluster(cluster, 'upgrade'), { target, planned, last }));
   };
   const release = async (): Promise<void> => {
     const Tags = clusterTags({ plan: 'hash', node: 'kv' });
@@ -51,14 +52,17 @@ async function createWorld() {
     await releaseAdopted(session.account, session.cluster, 'keep');
   };
   /** Runs a command for one node, and aborts its run. */
-  const abortEarly = async (command: () => Promise<number>): Promise<void> => {
+  const abortEarly = async (command: () => Promise<unknown>): Promise<void> => {
     const { interrupts } = session.account;
     const before = world.stopped.length;
     const readStopRequest = () => (world.stopped.length > before ? 'safe-point' : 'none');
     Object.assign(session.account, { interrupts: { ...interrupts, readStopRequest } });
     await command();
     Object.assign(session.account, { interrupts });
-    await controlRun(await managedOf(session), { kind: 'abort', because: 'test' });
+    await toExitCode(
+      session.account,
+      controlRun(await managedOf(session), { kind: 'abort', because: 'test' }),
+    );
   };
   const images = () => [...scenario.world.cloud.machines.values()].map(({ root }) => root?.image);
   scenario.world.service.versions.set('ami-3', '2');
@@ -71,7 +75,7 @@ async function createWorld() {
     ec2,
     upgrade,
     release,
-    rollBack: async () => rollBackCluster(await managedOf(session)),
+    rollBack: async () => toExitCode(session.account, rollBackCluster(await managedOf(session))),
   };
 }
 
@@ -91,7 +95,7 @@ async function adoptAgain(
   const survey = () => Promise.resolve({ found, instances, findings: [], members: [], hostKeys: new Map() });
   const confirm = () => Promise.resolve(true);
   const request = { name, survey, confirm, terraform: 'none', state: null, ask: null } as const;
-  expect(await adopt(session.account, request, () => undefined)).toBe(0);
+  await adopt(session.account, request);
   return (await readRootHistory(session.account, name)).roots;
 }
 
@@ -121,7 +125,7 @@ test('an upgrade can be rolled back after release and adopt, with the old host k
   await world.release();
   const old = (await adoptAgain(world)).find(({ image }) => image === 'ami-1');
   expect(await openPins(account, 'kv').keysOf(old?.volume ?? '')).toEqual(hostKeys);
-  expect(await world.rollBack()).toBe(0);
+  await world.rollBack();
   const { members } = (await world.scenario.observe()).service;
   expect(members).toMatchObject(Array(3).fill({ answer: { version: '1' } }));
 });
@@ -168,7 +172,7 @@ async function leaveNodeOut({ scenario, session, upgrade }: Awaited<ReturnType<t
   scenario.world.service.sickImages.add('ami-2');
   scenario.rules.wayBack = () => ({ kind: 'refused', because: 'no downgrades' });
   await upgrade();
-  await controlRun(await managedOf(session), { kind: 'abort', because: 'test' });
+  await toExitCode(session.account, controlRun(await managedOf(session), { kind: 'abort', because: 'test' }));
   scenario.rules.wayBack = () => ({ kind: 'allowed' });
 }
 
@@ -184,7 +188,7 @@ test('status advises no rollback while another adopted node is unreachable', asy
   const world = await createWorld();
   await leaveNodeOut(world);
   world.scenario.world.lose('kv-3');
-  await printClusterStatus(await managedOf(world.session), () => undefined);
+  await printClusterStatus(await managedOf(world.session));
   expect(world.lines.at(-1)).toMatch(/^Decide whether to replace kv-3,/);
 });
 
@@ -239,7 +243,7 @@ test('revoking an image does not block the rollback from it', async () => {
   scenario.world.cloud.crashingImages.add('ami-2');
   expect(await upgrade()).toBe(3);
   ec2.Images = [revoked];
-  expect(await rollBack()).toBe(0);
+  await rollBack();
 });
 
 test('release deletes no record while another command holds the lease', async () => {

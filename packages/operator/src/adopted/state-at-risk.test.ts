@@ -34,7 +34,7 @@ test('an upgrade of an adopted cluster is refused until the loss is accepted, wh
   if (planned.kind !== 'planned') throw new Error('nothing was planned');
   const ports = vi.spyOn(session.opened, 'ports');
   const deployment = await cluster.resume({} as never);
-  expect(await startRun(cluster, { target: { ...target, deployment }, planned, last: cluster.last })).toBe(0);
+  await startRun(cluster, { target: { ...target, deployment }, planned, last: cluster.last });
   expect((await observeCurrentRun(cluster.records)).progress.plan?.cautions.join()).toContain(acceptance);
   expect(['feed', 'other'].map((name) => ports.mock.lastCall?.[3]?.(name))).toEqual([true, false]);
 });
@@ -48,12 +48,12 @@ test('a switchover of an adopted cluster is refused until the loss is accepted, 
   const opened = { ...session.opened, connection, [Symbol.asyncDispose]: () => Promise.resolve() };
   const spy = vi.spyOn(connections, 'openAdopted').mockResolvedValue(opened as never);
   onTestFinished(() => spy.mockRestore());
-  const request = { node: undefined, confirm: () => Promise.resolve(true), answer: () => undefined };
+  const request = { node: undefined, confirm: () => Promise.resolve(true) };
   const { leader } = scenario.world.service;
   await expect(switchOverAdopted({ ...session, account }, request)).rejects.toMatchObject(refused);
   expect(scenario.world.service.leader).toBe(leader);
 
-  expect(await switchOverAdopted({ ...session, account }, { ...request, acceptLoss: ['feed'] })).toBe(0);
+  await switchOverAdopted({ ...session, account }, { ...request, acceptLoss: ['feed'] });
   const { s3, place } = runRecordsOf(account, session.cluster);
   expect(JSON.stringify((await new S3SettingsJournal(s3, place).read()).entries)).toContain(acceptance);
 });

@@ -174,7 +174,10 @@ test.each<[string, string, (group: MemoryScalingGroup) => unknown]>([
 test('no member is stopped if an instance refresh begins after the plan', async () => {
   const { group, cluster, rollout, stopped } = await simulated();
   group.refresh = 'Pending';
-  expect([await startRun(assignCluster(cluster, 'upgrade'), rollout), stopped]).toEqual([3, []]);
+  await expect(startRun(assignCluster(cluster, 'upgrade'), rollout)).rejects.toMatchObject({
+    kind: 'needs-operator',
+  });
+  expect(stopped).toEqual([]);
 });
 
 test('a group that was resumed during a run is suspended again before a member stops', async () => {
@@ -203,7 +206,7 @@ test('data is not moved during an instance refresh', async () => {
   const { group, account, cluster } = grouped();
   group.refresh = 'InProgress';
   const declined = { ...moveRequest(cluster), confirm: () => Promise.resolve(false) };
-  expect(await moveRootData(account, declined)).toBe(4);
+  await expect(moveRootData(account, declined)).rejects.toMatchObject({ kind: 'refused' });
 });
 
 test('a group is suspended before data is moved, and stays so if the move fails', async () => {

@@ -1,4 +1,4 @@
-import { CommandFailed, type ExitCode } from '@moult/service';
+import { CommandFailed } from '@moult/service';
 import { describeOperation } from '../operations/describe-operation.js';
 import { readRestoreBlocker, readUnfinishedRestore } from '../operations/restore-record.js';
 import { admitSession } from '../provisioned/session/admit-session.js';
@@ -11,7 +11,7 @@ import { SourceArchive } from './source-archive.js';
 import { removeRestoreLeftovers } from './staged-copies.js';
 
 /** Ends an unfinished restore where it is, so that another source can be restored or the cluster repaired. */
-export async function abandonRestore(given: ClusterSession): Promise<ExitCode> {
+export async function abandonRestore(given: ClusterSession): Promise<void> {
   const session = await admitSession(given, 'abandon-restore');
   await withClusterLease(session, async (leased) => {
     const entry = await readUnfinishedRestore(recordsOf(leased.session));
@@ -33,5 +33,4 @@ export async function abandonRestore(given: ClusterSession): Promise<ExitCode> {
       ? 'The restore is abandoned. Members may be stopped.'
       : describeOperation({ kind: 'restore', entry: blocker }),
   );
-  return 0;
 }

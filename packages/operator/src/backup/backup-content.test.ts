@@ -6,7 +6,6 @@ import { guardFound } from '@moult/rolling-upgrade/internal';
 import { Scenario, simRules } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
 import { manageBackups } from './backup.js';
-import { parseBackupCommand } from './backup-request.js';
 import { type ClusterSession, recordsOf } from '../provisioned/session/cluster-session.js';
 import { observeCurrentRun } from '../operations/current-run.js';
 import { BackupAccount } from '../testing/backup-account.js';
@@ -20,7 +19,7 @@ const confirm = () => Promise.resolve(true);
 const newest = { id: undefined, from: undefined, confirm };
 
 async function backUp(session: ClusterSession): Promise<BackupManifest> {
-  await manageBackups(session, parseBackupCommand([], undefined), { confirm, answer: () => undefined });
+  await manageBackups(session, { does: 'take' }, confirm);
   return findBackup(session, { environment: 'prod', id: undefined });
 }
 

@@ -4,14 +4,11 @@ import type { BackupCommand } from './backup.js';
 /** Parses the operands of `backup`, and its options. Throws {@link CommandFailed} (1) if they are invalid. Pure. */
 export function parseBackupCommand(
   [verb, id, ...more]: readonly string[],
-  keepDays: string | undefined,
-  keepSsh?: boolean,
+  { keepDays, keepSsh }: Omit<Extract<BackupCommand, { does: 'take' }>, 'does'> = {},
 ): BackupCommand {
   if (verb === 'list' && id === undefined) return { does: 'list' };
   if (verb === 'delete' && id !== undefined && more.length === 0) return { does: 'delete', id };
   if (verb !== undefined)
     throw CommandFailed.of('invalid-input', 1, 'Use backup, backup list or backup delete ID.');
-  if (keepDays === undefined) return { does: 'take', keepSsh };
-  if (/^[1-9]\d{0,3}$/.test(keepDays)) return { does: 'take', keepDays: Number(keepDays), keepSsh };
-  throw CommandFailed.of('invalid-input', 1, '--keep-days must be a whole number from 1 to 9999.');
+  return { does: 'take', keepDays, keepSsh };
 }

@@ -79,7 +79,9 @@ test("backup delete asks, and leaves a run's snapshots alone", async () => {
   const [id = ''] = await listIds(account);
   const [own] = account.snapshots.values();
   account.snapshots.set('snap-run', { ...own, SnapshotId: 'snap-run', Tags: clusterTags({ plan: 'p' }) });
-  await runBackup(account, ['delete', id], () => Promise.resolve(false));
+  await expect(runBackup(account, ['delete', id], () => Promise.resolve(false))).rejects.toMatchObject({
+    kind: 'declined',
+  });
   expect(await listIds(account)).toEqual([id]);
   await runBackup(account, ['delete', id]);
   expect([...account.snapshots.keys(), ...account.parameters.keys()]).toEqual(['snap-run']);
@@ -113,7 +115,7 @@ test("a restore stores the backup's secrets before a member starts, and reads th
 
 test('a restore verifies, stops every member and snapshots its volume before it loads anything', async () => {
   const account = await createWithBackup();
-  expect(await restore(account.session, newest)).toBe(0);
+  await restore(account.session, newest);
   const before = [...each('verify'), ...each('stop'), 'snapshot', 'snapshot', 'snapshot', ...each('stop')];
   expect(account.steps).toEqual([...before, ...each('load'), ...each('start'), 'logins']);
   expect(account.volumes.size).toBe(3);
@@ -141,7 +143,7 @@ test('a cluster that a restore has only created is not backed up, and its backup
   await expect(runBackup(account)).rejects.toMatchObject(refusal);
   await expect(runBackup(account, ['delete', id])).rejects.toMatchObject(refusal);
   const creator = () => Promise.reject(new Error('a running cluster is not created again'));
-  expect(await restore(session, { ...newest, creator })).toBe(0);
+  await restore(session, { ...newest, creator });
 });
 
 test('left-over volumes are deleted only after their snapshots, and only without instances', async () => {
@@ -223,7 +225,9 @@ test.each([
 
 test('a declined restore does nothing', async () => {
   const account = await createWithBackup();
-  expect(await restore(account.session, { ...newest, confirm: () => Promise.resolve(false) })).toBe(1);
+  await expect(
+    restore(account.session, { ...newest, confirm: () => Promise.resolve(false) }),
+  ).rejects.toMatchObject({ kind: 'declined' });
   expect(account.steps).toEqual([]);
 });
 
@@ -263,7 +267,7 @@ test("an upgrade's local copy is listed, and refused once its passwords have cha
   account.parameters.set('/moult/prod/consul-access/root', password);
   await expect(restore(session, { ...newest, id })).rejects.toThrow('root has changed');
   password.LastModifiedDate = new Date(0);
-  expect(await restore(session, { ...newest, id })).toBe(0);
+  await restore(session, { ...newest, id });
   expect(loaded).toEqual(['data']);
 });
 

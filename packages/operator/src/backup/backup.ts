@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { BackupManifest } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
-import { CommandFailed, type ExitCode, requireCapability } from '@moult/service';
-import { reportDeclined } from '../program/outcome.js';
+import { CommandFailed, requireCapability } from '@moult/service';
+import { createDecline } from '../program/outcome.js';
 import { withBorrowedSsh } from '../provisioned/rollout/open-ssh.js';
 import { admitSession, assignCommand, type CommandSession } from '../provisioned/session/admit-session.js';
 import {
@@ -12,6 +12,7 @@ import {
 } from '../provisioned/session/cluster-session.js';
 import { withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
 import { columnLines } from '../render/column-lines.js';
+import type { Confirm } from '../rollout/confirm-write-loss.js';
 import { withBackupLease } from './backup-leases.js';
 import { openSsh, readRunningStack } from './cluster-state.js';
 import { sayUnrestorable } from './restorable-backups.js';
@@ -25,12 +26,11 @@ export type BackupCommand =
   | { readonly does: 'list' }
   | { readonly does: 'delete'; readonly id: string };
 
-/** The confirmation prompt and the output of `backup`. */
-export interface BackupDialog {
-  readonly confirm: (question: string) => Promise<boolean>;
-  /** Receives the JSON result. */
-  readonly answer: (data: unknown) => void;
-}
+/** A backup as `backup list` shows it. `copy` marks the snapshot that a run has taken. */
+type ListedBackup = BackupManifest & { readonly copy?: true };
+
+/** The new backup, the list of backups, or nothing after a deletion. */
+export type BackupResult = BackupManifest | readonly ListedBackup[] | undefined;
 
 const defaultKeepDays = 30;
 
@@ -38,11 +38,14 @@ const defaultKeepDays = 30;
 export async function manageBackups(
   given: ClusterSession,
   request: BackupCommand,
-  dialog: BackupDialog,
-): Promise<ExitCode> {
+  confirm: Confirm,
+): Promise<BackupResult> {
   requireCapability(given.release.service, 'backup');
-  if (request.does === 'list') return list(given, dialog.answer);
-  if (request.does === 'delete') return remove(await admitSession(given, 'backup'), request.id, dialog);
+  if (request.does === 'list') return list(given);
+  if (request.does === 'delete') {
+    await remove(await admitSession(given, 'backup'), request.id, confirm);
+    return undefined;
+  }
   const { keepDays = defaultKeepDays } = request;
   if (!Number.isInteger(keepDays) || keepDays < 1 || keepDays > 9_999)
     throw CommandFailed.of('invalid-input', 1, '--keep-days must be a whole number from 1 to 9999.');
@@ -64,8 +67,7 @@ export async function manageBackups(
     ? take(() => openSsh(session))
     : withBorrowedSsh(session, take));
   session.say(`done: ${storedLine(manifest)}`);
-  dialog.answer(manifest);
-  return 0;
+  return manifest;
 }
 
 /**
@@ -101,16 +103,15 @@ function storedLine({ id, expires }: BackupManifest): string {
   return `backup ${id} is stored and verified, and is kept until ${expires}`;
 }
 
-async function list(session: ClusterSession, answer: BackupDialog['answer']): Promise<ExitCode> {
+async function list(session: ClusterSession): Promise<readonly ListedBackup[]> {
   const { complete } = await backupsOf(session).list();
   const ofRuns = await upgradeCopies(session, session.config.environment);
   const copies = ofRuns.map(({ manifest }) => manifest);
-  answer([...complete, ...copies.map((one) => ({ ...one, copy: true }))]);
   if (complete.length === 0) session.say(`${clusterLabel(session.config)} has no backup`);
   for (const line of [...table('backup (UTC)', complete), ...table('copy of a run (UTC)', copies)])
     session.say(line);
   await sayUnrestorable(session, [...complete.map((manifest) => ({ manifest })), ...ofRuns]);
-  return 0;
+  return [...complete, ...copies.map((one) => ({ ...one, copy: true as const }))];
 }
 
 function table(title: string, backups: readonly BackupManifest[]): readonly string[] {
@@ -126,13 +127,12 @@ function table(title: string, backups: readonly BackupManifest[]): readonly stri
   return rows.length === 0 ? [] : columnLines([[title, 'version', 'image', 'data', 'expires'], ...rows]);
 }
 
-async function remove(session: CommandSession, id: string, { confirm }: BackupDialog): Promise<ExitCode> {
+async function remove(session: CommandSession, id: string, confirm: Confirm): Promise<void> {
   const found = await findBackup(session, { environment: session.config.environment, id });
   if (!(await confirm(`Delete the backup ${found.id} of ${clusterLabel(session.config)}?`)))
-    return reportDeclined(session);
+    throw createDecline();
   await withBackupLease(session, () =>
     withClusterLease(session, (leased) => deleteBackups(leased.session, [found.id])),
   );
   session.say(`deleted the backup ${found.id}`);
-  return 0;
 }

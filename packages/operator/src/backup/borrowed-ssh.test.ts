@@ -10,7 +10,7 @@ import { description } from '../testing/test-session.js';
 import { manageBackups } from './backup.js';
 
 const [operator, runner] = ['198.51.100.9/32', '10.7.0.1/32'];
-const dialog = { confirm: () => Promise.resolve(true), answer: () => undefined };
+const confirm = () => Promise.resolve(true);
 
 /** A cluster whose SSH is open to an operator. `applied` lists each block that Terraform opens it to. */
 async function createCluster() {
@@ -44,14 +44,14 @@ test.each([
   [true, [runner]],
 ])('a backup from another address, with keepSsh %j, opens SSH to %j', async (keepSsh, blocks) => {
   const { account, applied } = await createCluster();
-  await manageBackups(account.session, { does: 'take', keepSsh }, dialog);
+  await manageBackups(account.session, { does: 'take', keepSsh }, confirm);
   expect(applied).toEqual(blocks);
 });
 
 test('a failed backup returns SSH too', async () => {
   const { account, applied } = await createCluster();
   account.snapshotState = 'error';
-  await expect(manageBackups(account.session, { does: 'take' }, dialog)).rejects.toThrow('failed');
+  await expect(manageBackups(account.session, { does: 'take' }, confirm)).rejects.toThrow('failed');
   expect(applied).toEqual([runner, operator]);
 });
 

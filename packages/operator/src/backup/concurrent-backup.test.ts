@@ -19,7 +19,7 @@ const ownerTags = ['tag:moult:cluster', 'tag:moult:environment'];
 const confirm = () => Promise.resolve(true);
 
 const run = ({ session }: Pick<BackupAccount, 'session'>, request: BackupCommand = { does: 'take' }) =>
-  manageBackups(session, request, { confirm, answer: () => undefined });
+  manageBackups(session, request, confirm);
 const stored = async ({ session }: BackupAccount) => (await backupsOf(session).list()).complete;
 const other = ({ session }: BackupAccount) => ({ ...session, holder: 'grace' });
 const leaseOf = ({ session }: BackupAccount) => openLease(recordsOf(session), Date.now);

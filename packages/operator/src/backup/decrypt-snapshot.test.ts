@@ -49,7 +49,7 @@ test("a run's snapshot is encrypted, and one command decrypts it after the clust
     for (const name of listRecords(event, 'deleted')) store.objects.delete(`moult/prod/consul/${name}`);
   const out = join(session.folder, 'plain');
   const invocation = stubAccount(session.folder, store);
-  expect(await decryptSnapshot(invocation, { file, out })).toBe(0);
+  await decryptSnapshot(invocation, { file, out });
   expect([readFileSync(out, 'utf8') === content, statSync(out).mode & 0o777]).toEqual([true, 0o600]);
   expect(vi.mocked(newClients).mock.lastCall?.[0]?.region).toBe(description.region);
 

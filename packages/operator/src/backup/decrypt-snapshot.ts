@@ -8,7 +8,7 @@ import {
   type StoredFile,
 } from '@moult/member-probe/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
-import { CommandFailed, type ExitCode } from '@moult/service';
+import { CommandFailed } from '@moult/service';
 import { type Account, type AccountInvocation, withAccount } from '../adopted/cluster/account.js';
 import { frontendOf } from '../program/frontend.js';
 
@@ -23,10 +23,7 @@ export interface DecryptRequest {
  * Writes the content of a local snapshot to a new file. It needs only the state bucket that the snapshot names, and no record of the cluster.
  * @throws {CommandFailed} (1) if the snapshot is missing, damaged or not encrypted, or the new file cannot be created.
  */
-export async function decryptSnapshot(
-  invocation: AccountInvocation,
-  request: DecryptRequest,
-): Promise<ExitCode> {
+export async function decryptSnapshot(invocation: AccountInvocation, request: DecryptRequest): Promise<void> {
   const location = await readKeyLocation(request.file).catch((error: unknown) => {
     if (error instanceof CommandFailed) throw error;
     throw CommandFailed.of('invalid-input', 1, `The snapshot cannot be read: ${errorMessage(error)}`);
@@ -42,7 +39,6 @@ export async function decryptSnapshot(
     await writeDecrypted(account, request).catch((error: unknown) => {
       throw error instanceof SnapshotDamaged ? CommandFailed.of('invalid-input', 1, error.message) : error;
     });
-    return 0;
   });
 }
 

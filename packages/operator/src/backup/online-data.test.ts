@@ -49,7 +49,7 @@ async function createCluster(lost: readonly string[], ...kept: readonly Partial<
 
 test('healthy members load the backup without being emptied, and their locks are released first', async () => {
   const { account, session, said } = await createCluster([], { data: shown });
-  expect(await restore(session, newest)).toBe(0);
+  await restore(session, newest);
   expect(account.steps.filter((step) => step !== 'snapshot')).toEqual([
     ...each('stop'),
     ...each('start'),
@@ -66,7 +66,7 @@ test.each([1, 3])(
     const { account, session } = await createCluster(nodes.slice(0, count), { data: shown });
     using starts = vi.spyOn(SshGuests.prototype, 'startService');
     using sent = vi.spyOn(session.clients.ec2Reads, 'send');
-    expect(await restore(session, newest)).toBe(0);
+    await restore(session, newest);
     const order = ['stop i-3', 'snapshot', 'record', 'load i-1', 'start i-1', 'upload with 7'].map((step) =>
       account.steps.indexOf(step),
     );
@@ -83,7 +83,7 @@ test.each([1, 3])(
 test('the loss of the kept state is announced before the confirmation', async () => {
   const { account, session, said } = await createCluster(nodes, { warning: 'Restart all agents.' });
   const confirm = () => Promise.resolve(said.includes('Restart all agents.') && account.steps.length === 0);
-  expect(await restore(session, { ...newest, confirm })).toBe(0);
+  await restore(session, { ...newest, confirm });
   expect(account.steps).toContain('upload with null');
 });
 
@@ -127,7 +127,5 @@ test("a volume snapshot's warning is printed before the confirmation", async () 
   await takeBackup(account);
   const said: string[] = [];
   const confirm = () => Promise.resolve(said.includes('It brings its own CA.'));
-  expect(
-    await restore({ ...account.session, say: (line) => void said.push(line) }, { ...newest, confirm }),
-  ).toBe(0);
+  await restore({ ...account.session, say: (line) => void said.push(line) }, { ...newest, confirm });
 });

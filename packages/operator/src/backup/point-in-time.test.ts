@@ -50,7 +50,7 @@ test('a follower recovers and checks the data once, also if the roles change', a
   const account = await createAccount('done well');
   account.follower = 'i-3';
   account.onStep = () => (account.follower = 'i-1');
-  expect(await restore(account.session, request)).toBe(0);
+  await restore(account.session, request);
   expect(account.seed).toBe('i-3');
   expect(account.steps.filter((step) => step === 'done intact')).toHaveLength(1);
 });
@@ -64,7 +64,7 @@ test('an interrupted restore resumes with its time, and refuses another', async 
   await expect(restore(session, { ...request, to: '2026-01-01T00:00Z' })).rejects.toMatchObject({
     reasons: ['restore-unfinished'],
   });
-  expect(await restore(session, newest)).toBe(0);
+  await restore(session, newest);
   expect(steps.filter((step) => step.startsWith('load')).join()).toBe(
     'load i-1,load i-2,load i-1,load i-2,load i-3',
   );

@@ -17,7 +17,6 @@ async function countBackups(serviceVersion: string, changes: Partial<ClusterSess
   vi.spyOn(images, 'chooseImage').mockResolvedValue({ serviceVersion } as never);
   vi.spyOn(operate, 'upgrade').mockImplementation(async (session, request) => {
     await request?.beforeRollout?.(session, terraform.stack);
-    return 0;
   });
   const backUp = vi.spyOn(backups, 'backUpBeforeChange').mockClear().mockResolvedValue();
   await upgradeWithBackup({ ...account.session, release, ...changes });

@@ -1,7 +1,7 @@
 import type { BackupManifest } from '@moult/aws/internal';
 import type { BackupSupport } from '@moult/service';
 import { expect, test, vi } from 'vitest';
-import { readMonitoring } from '../cluster/monitoring.js';
+import { readMonitoring } from '../commands/status/monitoring.js';
 import { BackupAccount } from '../testing/backup-account.js';
 import { SimulatedOperator } from '../testing/simulated-operator.js';
 import { description } from '../testing/test-session.js';

@@ -32,7 +32,8 @@ function limitCredentials({ session, now }: FailingAccount, minutes: number): vo
 async function readPreamble({ session }: FailingAccount, request: typeof newest): Promise<string> {
   const said: string[] = [];
   const say = (line: string) => void said.push(line);
-  await restore({ ...session, say }, { ...request, confirm: () => Promise.resolve(false) });
+  const declined = restore({ ...session, say }, { ...request, confirm: () => Promise.resolve(false) });
+  await expect(declined).rejects.toMatchObject({ kind: 'declined' });
   return said.join('\n');
 }
 
@@ -61,7 +62,7 @@ test('a restore that has stopped the members resumes with any credentials', asyn
   const entry = { restore: 'restore-1', backup, stage: 'load', by: 'ada', at: '' } as const;
   await new S3RestoreJournal(session.clients.s3, recordsLocation(session)).record(entry);
   limitCredentials(account, 5);
-  expect(await restore(session, newest)).toBe(0);
+  await restore(session, newest);
 });
 
 test.each(requests)('%s stops nothing with expired certificates', async (_, request) => {

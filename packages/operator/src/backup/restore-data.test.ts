@@ -2,7 +2,6 @@ import { CreateVolumeCommand, DescribeVolumeStatusCommand, EC2ServiceException }
 import type { OfflineLoader } from '@moult/service';
 import { expect, test, vi } from 'vitest';
 import { manageBackups } from './backup.js';
-import { parseBackupCommand } from './backup-request.js';
 import { SshPools } from '../provisioned/engine/open-cluster.js';
 import { named } from '../testing/aws-clients.js';
 import { createOnlineLoader } from '../testing/online-loader.js';
@@ -24,7 +23,7 @@ async function createAccount(
   const { progress = [], copied = 'staged', refusesRate = false } = options;
   const account = new BackupAccount({ loader });
   const { session, steps } = account;
-  await manageBackups(session, parseBackupCommand([], undefined), { confirm, answer: () => undefined });
+  await manageBackups(session, { does: 'take' }, confirm);
   steps.length = 0;
   const send = session.clients.ec2.send.bind(session.clients.ec2);
   session.clients.ec2.send = async (command: object): Promise<unknown> => {
@@ -88,7 +87,7 @@ test.each<[string, Parameters<typeof createAccount>[0], string[]]>([
   { timeout: 20_000 },
   async (_, options, expected) => {
     const account = await createAccount(options);
-    expect(await restore(account.session, newest)).toBe(0);
+    await restore(account.session, newest);
     expect(listPreparation(account)).toEqual(thrice('verify', 'copy', ...expected));
   },
 );
@@ -108,7 +107,7 @@ test('an abandoned restore removes the copies, and names a node where it cannot'
   account.onStep = (step) => step !== 'load i-2' && step !== 'discard i-2';
   await expect(restore(account.session, newest)).rejects.toMatchObject({ reasons: ['restore-unfinished'] });
   const said: string[] = [];
-  expect(await abandonRestore({ ...account.session, say: (line) => void said.push(line) })).toBe(0);
+  await abandonRestore({ ...account.session, say: (line) => void said.push(line) });
   expect(listDiscards(account)).toEqual(everywhere);
   expect(said.filter((line) => line.startsWith('warning'))).toEqual([expect.stringContaining('consul-2')]);
 });
@@ -118,10 +117,12 @@ test("the downtime is estimated before the prompt, from the snapshot's written b
   for (const snapshot of snapshots.values())
     Object.assign(snapshot, { FullSnapshotSizeInBytes: 3 * 2 ** 30 });
   const said: string[] = [];
-  await restore(
-    { ...session, say: (line) => void said.push(line) },
-    { ...newest, confirm: () => Promise.resolve(false) },
-  );
+  await expect(
+    restore(
+      { ...session, say: (line) => void said.push(line) },
+      { ...newest, confirm: () => Promise.resolve(false) },
+    ),
+  ).rejects.toMatchObject({ kind: 'declined' });
   expect(said.join(' ')).toMatch(/Estimated downtime: 2 min.*3\.0 GiB/);
 });
 
@@ -156,7 +157,7 @@ test.each<[string, Partial<Parameters<typeof describeDowntime>[0]>, string[]]>([
 test('the loader learns whether the backup is from another environment', async () => {
   const script = vi.fn<OfflineLoader['script']>(() => '#load');
   const { session } = new BackupAccount({ loader: { kind: 'offline', directory: 'kv', script } });
-  await manageBackups(session, parseBackupCommand([], undefined), { confirm, answer: () => undefined });
+  await manageBackups(session, { does: 'take' }, confirm);
   const manifest = await findBackup(session, { environment: 'prod', id: undefined });
   const content = await backupsOf(session).read(manifest);
   await backupsOf(session, 'live').write({ ...manifest, environment: 'live' }, content);
@@ -174,10 +175,7 @@ test("the members of the backup's source are removed before any member starts", 
   Object.assign(account.session.release.service.backup ?? {}, {
     memberStore: { startScript: '#verify', removeForeignMembers },
   });
-  await manageBackups(account.session, parseBackupCommand([], undefined), {
-    confirm,
-    answer: () => undefined,
-  });
+  await manageBackups(account.session, { does: 'take' }, confirm);
   await restore(account.session, newest);
   expect(account.steps.slice(-8, -3)).toEqual([
     'verify i-1',

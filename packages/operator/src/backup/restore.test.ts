@@ -2,7 +2,6 @@ import { PutObjectCommand } from '@aws-sdk/client-s3';
 import { type BackupManifest, type RestoreStage, S3RestoreJournal } from '@moult/aws/internal';
 import { expect, test } from 'vitest';
 import { manageBackups } from './backup.js';
-import { parseBackupCommand } from './backup-request.js';
 import { neverInterrupted } from '../program/interrupts.js';
 import { admitSession } from '../provisioned/session/admit-session.js';
 import { type ClusterSession, recordsLocation } from '../provisioned/session/cluster-session.js';
@@ -27,7 +26,6 @@ const manifest: BackupManifest = {
 
 const confirm = (): Promise<boolean> => Promise.reject(new Error('no prompt is expected'));
 const newest = { id: undefined, from: undefined, confirm };
-const taking = { confirm, answer: () => undefined };
 
 async function sessionAt(stage?: RestoreStage): Promise<ClusterSession> {
   const session = { ...recordedSession().session, interrupts: neverInterrupted() };
@@ -81,12 +79,10 @@ test('an unfinished restore blocks changes, backups and other restores until it 
   const session = await sessionAt('load');
   const refusal = { reasons: ['restore-unfinished'], next: 'npx infra-v1 restore' };
   await expect(admitSession(session, 'upgrade')).rejects.toMatchObject(refusal);
-  await expect(manageBackups(session, parseBackupCommand([], undefined), taking)).rejects.toMatchObject(
-    refusal,
-  );
+  await expect(manageBackups(session, { does: 'take' }, confirm)).rejects.toMatchObject(refusal);
   await expect(restore(session, { ...newest, id: '20270101-000000' })).rejects.toMatchObject(refusal);
   await admitSession(session, 'read');
-  expect(await abandonRestore(session)).toBe(0);
+  await abandonRestore(session);
   await admitSession(session, 'upgrade');
 });
 
@@ -94,6 +90,6 @@ test('backup and restore name the capability that a service lacks', async () => 
   const session = await sessionAt();
   const { backup: _backup, ...service } = session.release.service;
   const lacking = { ...session, release: { ...session.release, service } };
-  await expect(manageBackups(lacking, parseBackupCommand([], undefined), taking)).rejects.toThrow('"backup"');
+  await expect(manageBackups(lacking, { does: 'take' }, confirm)).rejects.toThrow('"backup"');
   await expect(restore(lacking, newest)).rejects.toThrow('"backup"');
 });

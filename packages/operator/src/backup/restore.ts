@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import type { RestoreEntry } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
-import { CommandFailed, type ExitCode, type KeptState, requireCapability } from '@moult/service';
+import { CommandFailed, type KeptState, requireCapability } from '@moult/service';
 import { readUnfinishedRestore } from '../operations/restore-record.js';
 import { admitCommand } from '../operations/with-operation.js';
 import { frontendOf } from '../program/frontend.js';
-import { reportDeclined } from '../program/outcome.js';
+import { createDecline } from '../program/outcome.js';
 import { create } from '../provisioned/commands/create.js';
 import { hasRecordsSince } from '../provisioned/logins/restored-logins.js';
 import { applyStack } from '../provisioned/rollout/apply-stack.js';
@@ -61,14 +61,14 @@ type BackupJob = Pick<RestoreEntry, 'backup'> & RestoreJob;
 /** Creates a cluster, which `session` then works on. */
 interface Creator {
   readonly session: ClusterSession;
-  readonly create: () => Promise<ExitCode>;
+  readonly create: () => Promise<void>;
 }
 
 /**
  * Replaces all data of a cluster by a backup, and creates the cluster first if there is none; or rebuilds it from a survivor. It resumes an
  * unfinished restore.
  */
-export async function restore(opened: ClusterSession, given: RestoreRequest): Promise<ExitCode> {
+export async function restore(opened: ClusterSession, given: RestoreRequest): Promise<void> {
   requireCapability(opened.release.service, 'backup');
   const request = resolveTime(given, opened);
   const { id, from, fromSurvivor, confirm } = request;
@@ -99,7 +99,7 @@ async function restoreBackup(
   session: ClusterSession,
   request: RestoreRequest,
   unfinished: RestoreEntry | null,
-): Promise<ExitCode> {
+): Promise<void> {
   const chosen = await chooseBackup(session, request, unfinished);
   const { manifest } = chosen;
   const creator = await checkTarget(session, chosen, { ...request, unfinished });
@@ -115,15 +115,14 @@ async function restoreBackup(
   const kept = await previewKept(session, { manifest, ...content, isOwnBackup }, { stack, unfinished });
   await checkCredentials(session, unfinished);
   if (!(await request.confirm(`${creator?.isNew === true ? 'Create' : 'Stop'} ${label} and restore it?`)))
-    return reportDeclined(session);
+    throw createDecline();
   const backup = { environment: manifest.environment, id: manifest.id };
   const id = unfinished?.restore ?? `restore-${randomUUID()}`;
   const job = { ...content, ...chosen, backup, restore: id, isOwnBackup, hasWarned: kept?.warning != null };
   if (stack !== null) await prepareStack(session, stack, losses);
   if (creator === null) await openSsh(session);
   else {
-    const code = await createTarget(session, creator, { job, kept });
-    if (code !== 0) return code;
+    await createTarget(session, creator, { job, kept });
   }
   const cautions = await session.interrupts.until('before the next step of the restore', () =>
     withClusterLease(creator?.session ?? session, (leased) => loadBackup(leased, job)),
@@ -132,7 +131,6 @@ async function restoreBackup(
   frontendOf(session).onResult({ backup });
   await sayApplicationSteps(session, manifest, job.restore);
   sayServiceSteps(session, cautions);
-  return 0;
 }
 
 /** Creates the cluster that the backup is loaded into, on blank volumes. */
@@ -140,7 +138,7 @@ async function createTarget(
   session: ClusterSession,
   creator: Creator & { readonly isNew: boolean },
   { job, kept }: { readonly job: BackupJob; readonly kept: KeptState | null },
-): Promise<ExitCode> {
+): Promise<void> {
   await withClusterLease(session, async (leased) => {
     await recordStage(leased.session, job, 'create');
     await kept?.record();
@@ -233,7 +231,7 @@ function buildReleaseCreator(given: ClusterSession, { manifest }: Restorable): C
     ...(!manifest.requiresLogin && { release }),
     isRestoreTarget: true,
   };
-  return { session, create: () => create(session) };
+  return { session, create: async () => void (await create(session)) };
 }
 
 /** Checks the cluster again under the lease, and runs the restore's stages. Returns the service's warnings. */

@@ -1,6 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { manageBackups } from './backup.js';
-import { parseBackupCommand } from './backup-request.js';
 import * as images from '../provisioned/session/choose-image.js';
 import { BackupAccount } from '../testing/backup-account.js';
 import { clusterTags, recordedSession } from '../testing/recorded-session.js';
@@ -14,10 +13,7 @@ const refusal = { reasons: ['unsafe-version'] };
 test('a restore refuses a damaging version that its backup lacks, before its confirmation', async () => {
   const account = new BackupAccount();
   const confirm = vi.fn(() => Promise.resolve(false));
-  await manageBackups(account.session, parseBackupCommand([], undefined), {
-    confirm,
-    answer: () => undefined,
-  });
+  await manageBackups(account.session, { does: 'take' }, confirm);
   account.running = 0;
   account.volumes.clear();
   const { release } = account.session;
@@ -27,7 +23,7 @@ test('a restore refuses a damaging version that its backup lacks, before its con
   };
   const request = { id: undefined, from: undefined, confirm };
 
-  await restore(session, request);
+  await expect(restore(session, request)).rejects.toMatchObject({ kind: 'declined' });
   expect(confirm).toHaveBeenCalledOnce();
 
   const choose = vi.spyOn(images, 'chooseImage').mockResolvedValue(image);

@@ -33,7 +33,7 @@ test("a copy can only read its source's archive, for a limited time, and loses t
   const account = await createAccount();
   const { session, steps } = account;
   Object.assign(session.release, { archive: undefined });
-  expect(await restore(session, request)).toBe(0);
+  await restore(session, request);
   expect(steps.slice(0, 5)).toEqual(['grant', 'done well', 'revoke', 'done intact', 'stop i-1']);
   expect(steps.lastIndexOf('grant')).toBe(0);
   const isAllowed = (action: string, path: string, hours = 0): boolean =>
@@ -61,7 +61,7 @@ test('a long recovery renews its permission, and loses it when it fails', async 
 test('abandoning a killed restore revokes its permission', async () => {
   const { session, steps } = await createAccount();
   await recordStage(session, { restore: 'restore-1', backup: { environment: 'live', id: time } }, 'prepare');
-  expect(await abandonRestore(session)).toBe(0);
+  await abandonRestore(session);
   expect(steps).toEqual(['revoke']);
 });
 

@@ -35,7 +35,7 @@ async function beginWithTwo(first: number, third: number) {
 test('status offers the survivor first, and its own data is replaced last', async () => {
   const account = await createAccount(9, null, null);
   expect(await readNext(account)).toBe('restore --from-survivor');
-  expect(await recover(account)).toBe(0);
+  await recover(account);
   expect(positions(account)).toEqual([9, 9, 9]);
   expect(account.steps.findLast((step) => step.startsWith('load'))).toBe('load i-1');
   expect(await readNext(account)).toBeUndefined();
@@ -89,7 +89,7 @@ test('a majority that keeps failing is recovered only if its data is damaged', a
   await expect(recover(account)).rejects.toMatchObject({ reasons: ['recovery-refused'] });
   failWith('Failed to start Raft: invalid database');
   expect(await readNext(account)).toBe('restore --from-survivor');
-  expect(await recover(account)).toBe(0);
+  await recover(account);
 });
 
 test('if every member reports damage, one that the operator names is still a source', async () => {
@@ -99,7 +99,7 @@ test('if every member reports damage, one that the operator names is still a sou
     account.errors.set(node, 'Failed to start Raft: invalid database');
   }
   await expect(recover(account)).rejects.toThrow('--from-survivor NODE');
-  expect(await recover(account, 'consul-2')).toBe(0);
+  await recover(account, 'consul-2');
   expect(positions(account)).toEqual([8, 8, 8]);
 });
 
@@ -115,9 +115,9 @@ test('an unreachable survivor is named before the confirmation, and read on a ne
   account.findMachine('consul-1').isReachable = false;
   const said: string[] = [];
   const session = { ...account.session, say: (line: string) => void said.push(line) };
-  expect(
-    await restore(session, { ...newest, fromSurvivor: true, confirm: () => Promise.resolve(false) }),
-  ).toBe(1);
+  await expect(
+    restore(session, { ...newest, fromSurvivor: true, confirm: () => Promise.resolve(false) }),
+  ).rejects.toMatchObject({ kind: 'declined' });
   expect(said.join('\n')).toContain('i-1 of consul-1 is unreachable');
   expect([account.steps, account.machines.length]).toEqual([[], 3]);
   await recover(account);
@@ -255,5 +255,5 @@ test('the recovery of a destroyed cluster is abandoned instead of resumed', asyn
   const Body = JSON.stringify({ version: 4, outputs: {}, resources: [] });
   await session.clients.s3.send(new PutObjectCommand({ Bucket: session.stateBucket, Key: stateKey, Body }));
   await expect(restore(session, newest)).rejects.toMatchObject({ next: 'npx infra-v1 restore --abandon' });
-  expect(await abandonRestore(session)).toBe(0);
+  await abandonRestore(session);
 });

@@ -8,7 +8,7 @@ import {
 } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { Observation } from '@moult/rolling-upgrade/internal';
-import { CommandFailed, type ExitCode } from '@moult/service';
+import { CommandFailed } from '@moult/service';
 import { frontendOf } from '../program/frontend.js';
 import { knownNodes } from '../provisioned/commands/replace.js';
 import { addInitialSize, isPartitioned } from '../provisioned/rollout/lost-replicas.js';
@@ -26,7 +26,7 @@ import { defaults } from '../provisioned/session/resolve-settings.js';
 import { type LeasedSession, withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
 import { observeCurrentRun } from '../operations/current-run.js';
 import { readRestoreBlocker, readUnfinishedRestore } from '../operations/restore-record.js';
-import { reportDeclined } from '../program/outcome.js';
+import { createDecline } from '../program/outcome.js';
 import { openSsh, readRunningStack } from './cluster-state.js';
 import { createSourceRefusal } from './other-restore.js';
 import { checkCertificates, checkCredentials } from './restore-checks.js';
@@ -55,10 +55,7 @@ interface Confirmed {
 }
 
 /** Rebuilds a cluster that has lost its quorum from the data of one surviving member. It resumes an unfinished recovery. */
-export async function recoverFromSurvivor(
-  session: ClusterSession,
-  request: RecoveryRequest,
-): Promise<ExitCode> {
+export async function recoverFromSurvivor(session: ClusterSession, request: RecoveryRequest): Promise<void> {
   const { service } = session.release;
   if (!canRecover(service))
     throw CommandFailed.of('not-supported', 1, `Moult cannot recover ${service.name} from a survivor.`);
@@ -81,14 +78,12 @@ export async function recoverFromSurvivor(
   if (!hasStarted(entry)) await sayRecoveryDowntime(session, stack, seen, listCandidates(recovery));
   await checkCredentials(session, entry);
   const label = clusterLabel(session.config);
-  if (!(await request.confirm(`Stop ${label} and rebuild it from a survivor?`)))
-    return reportDeclined(session);
+  if (!(await request.confirm(`Stop ${label} and rebuild it from a survivor?`))) throw createDecline();
   await recreateVolumes(session, stack, losses);
   const confirmed = { history, entry, recovery, unreachable: unreachable.map(({ id }) => id) };
   await session.interrupts.until('before the next step of the recovery', () =>
     withClusterLease(session, (leased) => runRecovery(leased, confirmed)),
   );
-  return 0;
 }
 
 /** Unlike the restore of a backup, a recovery keeps the volumes of a cluster without instances. */

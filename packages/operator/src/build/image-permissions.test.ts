@@ -1,9 +1,7 @@
 import { CreateTagsCommand } from '@aws-sdk/client-ec2';
-import { allows, type PolicyDocument } from '@moult/aws/internal';
+import { allows } from '@moult/aws/internal';
 import { expect, test } from 'vitest';
-import type { Command } from '../cluster/command.js';
-import { buildPolicy } from '../cluster/read-commands.js';
-import { processFrontend } from '../program/frontend.js';
+import { runOnDefinition } from '../commands/policy/run.js';
 import { named } from '../testing/aws-clients.js';
 import { type BuildCloud, buildProject } from '../testing/build-project.js';
 import { MemoryImages } from '../testing/memory-images.js';
@@ -66,9 +64,7 @@ test('a denied change of tags is only a warning', async () => {
 test('the image policy of an adopted cluster can be attached, and allows no change', async () => {
   const project = await buildProject();
   await project.define({ image: { id: 'ami-0123456789abcdef0' }, environments: { prod: { adopted: 'kv' } } });
-  const command = { name: 'policy', cluster: await project.load('prod'), frontend: processFrontend() };
-  const printed: PolicyDocument[] = [];
-  expect(await buildPolicy(command as Command, { images: true }, (one) => void printed.push(one))).toBe(0);
-  const actions = printed.flatMap(({ Statement }) => Statement.flatMap(({ Action }) => Action));
+  const policy = await runOnDefinition(await project.load('prod'), { images: true });
+  const actions = policy?.Statement.flatMap(({ Action }) => Action);
   expect(actions).toEqual(['ec2:DescribeImages']);
 });

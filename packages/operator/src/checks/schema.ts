@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { keys } from '../definition/strict-keys.js';
 import type { CheckOptions } from '../config/define-cluster.js';
 
 /** The days of a maintenance window, in the order of `Date.getUTCDay`. */
@@ -15,16 +16,6 @@ const list = <Item>(item: z.ZodType<Item>, max: number): z.ZodType<readonly Item
     .array(item, 'must be a list')
     .min(1, 'must not be empty')
     .max(max, `must have at most ${String(max)} entries`);
-
-function keys<Shape extends z.ZodRawShape>(shape: Shape): z.ZodObject<Shape, z.core.$strict> {
-  const known = Object.keys(shape).join(', ');
-  return z.strictObject(shape, {
-    error: (issue) =>
-      issue.code === 'unrecognized_keys'
-        ? `has no key ${issue.keys.join(', ')}; its keys are ${known}`
-        : `must be an object with the keys ${known}`,
-  });
-}
 
 const hook = keys({
   name: z

@@ -1,9 +1,8 @@
-import { CommandFailed, type ExitCode } from '@moult/service';
+import { CommandFailed } from '@moult/service';
 import { checkImage } from '../adopted/check-image.js';
 import { chooseAdoptedImage } from '../adopted/choose-image.js';
-import type { Account } from '../adopted/cluster/account.js';
-import type { AdoptedCluster } from '../adopted/cluster/record.js';
-import { runRecordsOf } from '../adopted/managed-adopted.js';
+import { type AdoptedOptions, runRecordsOf } from '../adopted/managed-adopted.js';
+import { type Adopted, withManagedAdopted } from '../adopted/with-managed.js';
 import { removeRehearsalRecord, writeRehearsalRecord } from '../definition/rehearsal-record.js';
 import { digestOf } from '../definition/resolved.js';
 import { moultBuild } from '../program/moult-build.js';
@@ -22,13 +21,7 @@ import { type Change, overrideCaution } from './plan-and-apply.js';
 import { findDescriptionDigest } from './rehearsal-gate.js';
 import type { PlanBasis } from './saved-plan.js';
 
-/** An adopted cluster's account and record. */
-interface Adopted {
-  readonly account: Account;
-  readonly record: AdoptedCluster;
-}
-
-function identityOf({ account, record }: Adopted): string {
+function identityOf({ account, cluster: record }: Adopted): string {
   return [account.id, account.region, record.name].join('/');
 }
 
@@ -36,7 +29,7 @@ function identityOf({ account, record }: Adopted): string {
  * Checks that a definition describes the adopted cluster that it names.
  * @throws {CommandFailed} (4)
  */
-export function requireAdoptedAs(cluster: DefinedCluster, { account, record }: Adopted): void {
+export function requireAdoptedAs(cluster: DefinedCluster, { account, cluster: record }: Adopted): void {
   requireAccount(cluster, account.id);
   const { name } = cluster.definition.service;
   if (record.service === name) return;
@@ -49,7 +42,7 @@ export function requireAdoptedAs(cluster: DefinedCluster, { account, record }: A
 
 /** The change that upgrades an adopted cluster to the definition's image. `managed` must target that image. */
 export function adoptedChange(cluster: DefinedCluster, adopted: Adopted, managed: ManagedCluster): Change {
-  const { account, record } = adopted;
+  const { account, cluster: record } = adopted;
   const { definition, service } = cluster;
   const image = definition.image.id ?? '';
   const basisOf = ({ pointer }: ManagedCluster['last']): PlanBasis => ({
@@ -66,23 +59,20 @@ export function adoptedChange(cluster: DefinedCluster, adopted: Adopted, managed
   return {
     cluster,
     say: account.say,
-    frontend: account.frontend,
     admit: () => decideAction('upgrade', managed).then(() => undefined),
     basis: basisOf(managed.last),
     isResume,
     upgrade: isResume ? null : { from: null, to: definition, adopted: identityOf(adopted) },
     readBackupNeed: () =>
       Promise.resolve({ isIrreversible: irreversible.length > 0, whyNoBackup: adoptedBackups }),
-    plan: (answer) =>
-      planCluster(managed, (result) => {
-        const { roll } = result as { readonly roll: Plan | null };
-        const versions = new Set(roll?.moves.flatMap(({ was }) => was?.version ?? []));
-        irreversible = [...versions].flatMap((from) =>
-          versionStep(from, definition.service.version, service),
-        );
-        for (const step of irreversible) account.say(cautionLine(step));
-        answer(result);
-      }),
+    plan: async () => {
+      const planned = await planCluster(managed);
+      const { roll } = planned.document as { readonly roll: Plan | null };
+      const versions = new Set(roll?.moves.flatMap(({ was }) => was?.version ?? []));
+      irreversible = [...versions].flatMap((from) => versionStep(from, definition.service.version, service));
+      for (const step of irreversible) account.say(cautionLine(step));
+      return planned;
+    },
     apply: async ({ verify, override }) => {
       verify(basisOf(await observeCurrentRun(runRecordsOf(account, record))));
       return upgradeCluster(managed, override === undefined ? [] : [overrideCaution(override)]);
@@ -95,21 +85,16 @@ export function adoptedChange(cluster: DefinedCluster, adopted: Adopted, managed
 /** Runs `check-image` in place of a rehearsal, and writes a rehearsal record if it passes. `copy` is a second path for the record. */
 export async function rehearseAdopted(
   { definition, home, service }: DefinedCluster,
-  { account, record }: Adopted,
+  { account, cluster: record }: Adopted,
   copy?: string,
-): Promise<ExitCode> {
+): Promise<void> {
   account.say(
     'an adopted cluster cannot be rehearsed locally, so its image is checked on an isolated instance',
   );
-  const adopted = identityOf({ account, record });
+  const adopted = identityOf({ account, cluster: record });
   // Safety rule: the record of an earlier pass is removed first, so that it cannot outlive a check that fails or is killed.
   await removeRehearsalRecord(home, { from: null, to: definition, adopted }, copy);
-  const code = await checkImage(
-    account,
-    record,
-    await chooseAdoptedImage(account, record, definition.image.id ?? ''),
-  );
-  if (code !== 0) return code;
+  await checkImage(account, record, await chooseAdoptedImage(account, record, definition.image.id ?? ''));
   const path = await writeRehearsalRecord(
     home,
     {
@@ -129,5 +114,16 @@ export async function rehearseAdopted(
     copy,
   );
   account.say(`record: ${path}`);
-  return 0;
+}
+
+/** Runs `work` on the change of an adopted cluster to its definition, and closes the connections that it opened. */
+export function withAdoptedChange<Value>(
+  defined: DefinedCluster,
+  adopted: Adopted,
+  options: AdoptedOptions,
+  work: (change: Change) => Promise<Value>,
+): Promise<Value> {
+  const { image, service } = defined.definition;
+  const target = { ...options, image: image.id ?? '', serviceVersion: service.version };
+  return withManagedAdopted(adopted, target, (managed) => work(adoptedChange(defined, adopted, managed)));
 }

@@ -73,7 +73,7 @@ test('a check that fails removes the record of an earlier pass', async () => {
   });
   const clients = { ec2Reads: { send: () => Promise.reject(new Error('EC2 is unavailable')) } };
   const account = { id: '111111111111', region: 'eu-west-1', say: () => undefined, clients };
-  const adopted = { account, record: { name: 'kv', nodes: [{ instance: 'i-1' }] } } as never;
+  const adopted = { account, cluster: { name: 'kv', nodes: [{ instance: 'i-1' }] } } as never;
   await expect(rehearseAdopted(cluster, adopted)).rejects.toThrow('EC2 is unavailable');
   expect(existsSync(path)).toBe(false);
 });

@@ -198,7 +198,7 @@ describe('while EC2 optimizes a volume', () => {
   test('an operator who may not read modifications gets a warning', async () => {
     const denied = () => Promise.reject(named('UnauthorizedOperation', 'denied'));
     const { apply, said } = await scene(of('1.7.3', faster), { DescribeVolumesModificationsCommand: denied });
-    expect(await apply()).toBe(0);
+    await apply();
     expect(said.join()).toContain('ec2:DescribeVolumesModifications');
   });
 
@@ -237,7 +237,7 @@ describe('apply --backup', () => {
     const { apply, cluster, session, store, folder } = await scene(of('1.8.7'));
     const saved = join(folder, 'plan.json');
     const state = store.objects.get(stateKey) ?? '';
-    await planChange(await readProvisionedChange(cluster, session), { out: saved, answer: () => undefined });
+    await planChange(await readProvisionedChange(cluster, session), { out: saved });
     store.objects.set(stateKey, `${state} `);
     await expect(apply({ backup, saved })).rejects.toMatchObject({ reasons: ['stale-plan'] });
     expect(fakes.backUp).not.toHaveBeenCalled();
@@ -245,7 +245,7 @@ describe('apply --backup', () => {
     fakes.backUp.mockRejectedValueOnce(new Error('no leader'));
     await expect(apply({ backup, saved })).rejects.toThrow('no leader');
     store.objects.set(stateKey, `${state} `);
-    expect(await apply({ backup, saved })).toBe(0);
+    await apply({ backup, saved });
   });
 
   test('takes one while the instances still have an older launch template, as after a new key pair', async () => {
@@ -263,11 +263,11 @@ describe('apply --backup', () => {
     const saved = join(folder, 'plan.json');
     const state = terraformState({ ...description, launchTemplate: { id: 'lt-0a', version: 2 } });
     store.objects.set(stateKey, state);
-    await planChange(await readProvisionedChange(cluster, session), { out: saved, answer: () => undefined });
+    await planChange(await readProvisionedChange(cluster, session), { out: saved });
     fakes.backUp.mockRejectedValueOnce(new Error('no leader'));
     await expect(apply({ backup, saved })).rejects.toThrow('no leader');
     store.objects.set(stateKey, `${state} `);
-    expect(await apply({ backup, saved })).toBe(0);
+    await apply({ backup, saved });
   });
 
   test('repair keeps a change in place whose backup failed', async () => {
@@ -284,7 +284,7 @@ describe('apply --backup', () => {
     const { apply, record } = await scene(of('1.8.7'));
     await record(of('1.8.7'), running);
     fakes.situation = situation;
-    expect(await apply({ backup })).toBe(0);
+    await apply({ backup });
     expect(fakes.backUp).not.toHaveBeenCalled();
   });
 

@@ -19,7 +19,7 @@ async function createUnconverted(lastUsed: readonly string[] = []) {
     ...operator.scenario.rules,
     versionPath: (from, to) => (from === to ? { kind: 'allowed' } : converting),
   });
-  vi.spyOn(plans, 'planCluster').mockResolvedValue(2);
+  vi.spyOn(plans, 'planCluster').mockResolvedValue({ hasChanges: true, document: {} });
   const observe = vi.spyOn(versions, 'observeDataVersions').mockResolvedValue({ running: ['1'], lastUsed });
   return { operator, observe, backUp: vi.spyOn(backups, 'backUpBeforeChange').mockResolvedValue() };
 }

@@ -24,9 +24,8 @@ test('a member restarts only while all are healthy', async () => {
   };
   Object.assign(session.release, { clusterSettings: { limit: 1 } });
   Object.assign(session.release.service.provisioning ?? {}, { clusterSettings });
-  expect(await applyClusterSettings(session, 3, 'planned')).toBe(3);
   expect(await planClusterSettings(session)).toBe(true);
-  expect(await applyClusterSettings(session, 0, 'planned')).toBe(0);
+  await applyClusterSettings(session, 'planned');
   expect(serving).toEqual([3, 3, 3]);
   expect(await planClusterSettings(session)).toBe(false);
 });

@@ -17,6 +17,7 @@ import { type ClusterTarget, resolveAccess, resolveCluster } from '../definition
 import type { ResolvedCluster } from '../definition/resolved.js';
 import { accessSettings, settingsOf } from '../definition/settings.js';
 import type { CommandHints } from '../render/command-hints.js';
+import { findNearest } from '../render/nearest.js';
 import { emptyObservation } from '../rollout/members.js';
 import { findDatabaseProblems } from './cluster-settings.js';
 import { type CommandLine, definedHints } from './hints.js';
@@ -62,11 +63,13 @@ export async function resolveDefinedCluster(
     return images?.recordRecipe?.(definition.service.version);
   });
   const entry = requireServiceEntry(services, target.definition);
-  return withContext(
-    invocation,
-    target,
-    target.adopted === null ? await requireServiceImages(entry, target) : null,
-  );
+  const images = target.adopted === null ? await requireServiceImages(entry, target) : null;
+  // The service's own rule comes first, because it names the versions that exist.
+  if (!/^\d+(\.\d+){1,2}([-+].+)?$/.test(target.definition.service.version))
+    throw invalidDefinition(written.name, [
+      { key: 'service.version', message: 'must be an exact version like 1.2.3' },
+    ]);
+  return withContext(invocation, target, images);
 }
 
 /**
@@ -108,8 +111,14 @@ function requireServiceEntry(
 ): ServiceEntry {
   const entry = services.find((one) => one.name === service.name);
   const known = services.map((one) => one.name);
-  if (entry === undefined)
-    throw invalidDefinition(name, [{ key: 'service.name', message: `must be one of ${known.join(', ')}` }]);
+  if (entry === undefined) {
+    const nearest = findNearest(service.name, known);
+    const message =
+      nearest === undefined
+        ? `must be one of ${known.join(', ')}`
+        : `there is no service ${service.name}; use ${nearest}`;
+    throw invalidDefinition(name, [{ key: 'service.name', message }]);
+  }
   // The name of another built-in service is reserved, because that service's cluster has this name by default. The names of described
   // services are not, because existing clusters may have them.
   const isReserved = services.some(

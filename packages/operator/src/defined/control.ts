@@ -1,5 +1,4 @@
 import type { RunPurpose } from '@moult/aws/internal';
-import type { ExitCode } from '@moult/service';
 import { observeCurrentRun, runUnderWay } from '../operations/current-run.js';
 import { purposeByIntent } from '../operations/unfinished.js';
 import { control } from '../provisioned/commands/control.js';
@@ -23,13 +22,10 @@ export async function controlDefined(
   session: ClusterSession,
   request: ControlRequest,
   format?: readonly string[],
-): Promise<ExitCode> {
-  const controlled = await controlSettings(session, request);
-  if (controlled !== null) return controlled;
+): Promise<void> {
+  if (await controlSettings(session, request)) return;
   const run = runUnderWay(await observeCurrentRun(recordsOf(session)));
-  const code = await control(session, request, { format, onResized: recordSize });
+  await control(session, request, { format, onResized: recordSize });
   const disruption = run === null ? null : settingsAfter[run.purpose ?? purposeByIntent[run.intent]];
-  return request.kind === 'resume' && disruption !== null
-    ? applyClusterSettings(session, code, disruption)
-    : code;
+  if (request.kind === 'resume' && disruption !== null) await applyClusterSettings(session, disruption);
 }

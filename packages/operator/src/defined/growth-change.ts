@@ -1,7 +1,6 @@
 import { ModifyVolumeCommand } from '@aws-sdk/client-ec2';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
-import type { ExitCode } from '@moult/service';
-import { reportOutcome } from '../program/outcome.js';
+import { CommandStopped } from '../program/outcome.js';
 import { growFileSystems } from '../provisioned/rollout/grow-file-systems.js';
 import { admitSession } from '../provisioned/session/admit-session.js';
 import { type ClusterSession, readCurrentStackState } from '../provisioned/session/cluster-session.js';
@@ -28,24 +27,22 @@ export function createGrowthChange({
   readBasis,
 }: Growing): Change {
   const { sizeGiB } = wanted.definition.volume;
-  const { say, hints, frontend } = given;
+  const { say, hints } = given;
   return {
     cluster,
     say,
-    frontend,
     basis,
     isResume: false,
     upgrade: null,
     readBackupNeed: () => Promise.resolve({ isIrreversible: false, whyNoBackup: 'only the volumes grow' }),
     admit: () => admitSession(given, 'grow-volumes').then(() => undefined),
-    plan: (answer) => {
+    plan: () => {
       say(
         `A run is unfinished, so only the data volumes grow, to ${String(sizeGiB)} GiB. Apply again after it has ended.`,
       );
-      answer({ terraform: null, roll: null });
-      return Promise.resolve(2);
+      return Promise.resolve({ hasChanges: true, document: { terraform: null, roll: null } });
     },
-    apply: async ({ verify }): Promise<ExitCode> => {
+    apply: async ({ verify }): Promise<void> => {
       const session = await admitSession(given, 'grow-volumes');
       await session.login();
       await withClusterLease(session, async ({ session: leased }) => {
@@ -53,14 +50,13 @@ export function createGrowthChange({
         await enlargeVolumes(leased, stack, sizeGiB);
       });
       await growFileSystems(session, stack, { sizeGiB });
-      reportOutcome(session, {
+      throw new CommandStopped('needs-operator', {
         lines: [`The data volumes have at least ${String(sizeGiB)} GiB. The run is still unfinished.`],
         reasons: ['under-way'],
         next: hints.other('resume', reasonPlaceholder),
       });
-      return 3;
     },
-    finish: () => Promise.resolve(0),
+    finish: () => Promise.resolve(),
   };
 }
 

@@ -61,6 +61,6 @@ test('apply with a larger volume.sizeGiB grows the file systems, although they a
     home: terraform.folder,
   };
   const change = await readProvisionedChange(cluster, session);
-  expect(await applyChange(change, { confirm: () => Promise.resolve(true) })).toBe(0);
+  await applyChange(change, { confirm: () => Promise.resolve(true) });
   expect([...nodes.sizes.values()]).toEqual([16, 16, 16]);
 });

@@ -44,13 +44,12 @@ function scene(changes: Partial<Change> = {}, factsAtApply = changes.basis ?? ba
     isResume: false,
     readBackupNeed: () => Promise.resolve({ isIrreversible: false }),
     upgrade: { from, to },
-    plan: () => Promise.resolve(2),
+    plan: () => Promise.resolve({ hasChanges: true, document: {} }),
     apply: async ({ verify, override }) => {
       verify(await Promise.resolve(factsAtApply));
       applied.push(override);
-      return 0;
     },
-    finish: () => Promise.resolve(0),
+    finish: () => Promise.resolve(),
     ...changes,
   };
   return { home, change, applied };
@@ -69,8 +68,8 @@ describe('requireRehearsal', () => {
   test('finds the record, or takes it as a file', async () => {
     const [here, there] = [scene(), scene()];
     const rehearsal = await writeRehearsalRecord(here.home, record);
-    expect(await applyChange(here.change, { confirm })).toBe(0);
-    expect(await applyChange(there.change, { confirm, rehearsal })).toBe(0);
+    await applyChange(here.change, { confirm });
+    await applyChange(there.change, { confirm, rehearsal });
     expect([...here.applied, ...there.applied]).toEqual([undefined, undefined]);
   });
 
@@ -99,7 +98,7 @@ describe('requireRehearsal', () => {
         reasons: ['not-rehearsed'],
       });
     await check('1/r/prod');
-    expect(await applyChange(change, { confirm })).toBe(0);
+    await applyChange(change, { confirm });
   });
 
   test('an override needs a reason, which is passed on', async () => {
@@ -132,7 +131,7 @@ describe('requireRehearsal for a described service', () => {
       await expect(apply()).rejects.toThrow('another description');
     }
     await writeRehearsalRecord(home, { ...record, descriptionDigest: 'abc' });
-    expect(await apply()).toBe(0);
+    await apply();
   });
 
   test('no record counts without a workload', async () => {
@@ -149,14 +148,16 @@ describe('requireRehearsal for a described service', () => {
       adopted: '1/r/prod',
       descriptionDigest: 'abc',
     });
-    expect(await apply()).toBe(0);
+    await apply();
   });
 });
 
 describe('approval', () => {
   test('a declined change is not applied', async () => {
     const { change, applied } = scene({ upgrade: null });
-    expect(await applyChange(change, { confirm: () => Promise.resolve(false) })).toBe(1);
+    await expect(applyChange(change, { confirm: () => Promise.resolve(false) })).rejects.toMatchObject({
+      kind: 'declined',
+    });
     expect(applied).toEqual([]);
   });
 
@@ -168,7 +169,7 @@ describe('approval', () => {
   async function savedPlan(): Promise<string> {
     const { change, home } = scene();
     const out = join(home, 'plan.json');
-    expect(await planChange(change, { out, answer: () => undefined })).toBe(2);
+    expect(await planChange(change, { out })).toMatchObject({ hasChanges: true });
     return out;
   }
 
@@ -192,9 +193,7 @@ describe('approval', () => {
   test('a saved plan continues an apply that was interrupted before its run began', async () => {
     const saved = await savedPlan();
     const later = { upgrade: null, basis: { ...basis, state: 'later' } };
-    expect(
-      await applyChange(scene({ ...later, unfinishedPlan: digestOf(basis) }).change, { saved, confirm }),
-    ).toBe(0);
+    await applyChange(scene({ ...later, unfinishedPlan: digestOf(basis) }).change, { saved, confirm });
     await expect(
       applyChange(scene({ ...later, unfinishedPlan: 'other' }).change, { saved, confirm }),
     ).rejects.toMatchObject({ reasons: ['stale-plan'] });
@@ -203,9 +202,7 @@ describe('approval', () => {
   test('a saved plan resumes its own run, but not that of another definition', async () => {
     const saved = await savedPlan();
     const midway = { ...basis, state: 'later', instances: ['i-2'] };
-    expect(
-      await applyChange(scene({ upgrade: null, isResume: true, basis: midway }).change, { saved, confirm }),
-    ).toBe(0);
+    await applyChange(scene({ upgrade: null, isResume: true, basis: midway }).change, { saved, confirm });
     const other = scene({ upgrade: null, isResume: true, basis: { ...midway, definition: 'x' } });
     await expect(applyChange(other.change, { saved, confirm })).rejects.toMatchObject({
       reasons: ['stale-plan'],

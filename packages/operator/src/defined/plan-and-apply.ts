@@ -1,8 +1,7 @@
-import { CommandFailed, type ExitCode } from '@moult/service';
+import { CommandFailed } from '@moult/service';
 import type { RehearsedChange } from '../definition/rehearsal-record.js';
 import { digestOf } from '../definition/resolved.js';
-import type { Frontend } from '../program/frontend.js';
-import { reportDeclined } from '../program/outcome.js';
+import { createDecline } from '../program/outcome.js';
 import {
   announceBackup,
   type BackupChoice,
@@ -11,6 +10,7 @@ import {
   warnInPrompt,
 } from '../rollout/backup-choice.js';
 import type { Confirm } from '../rollout/confirm-write-loss.js';
+import type { PlanResult } from '../rollout/plan.js';
 import type { DefinedCluster } from './context.js';
 import { type RehearsalStatus, findRehearsalStatus, type unknownStart } from './rehearsal-gate.js';
 import { ignoreMovedSsh, type PlanBasis, readSavedPlan, refuseStalePlan, savePlan } from './saved-plan.js';
@@ -19,8 +19,6 @@ import { ignoreMovedSsh, type PlanBasis, readSavedPlan, refuseStalePlan, savePla
 export interface Change {
   readonly cluster: Pick<DefinedCluster, 'environment' | 'hints' | 'home' | 'requireRehearsal' | 'service'>;
   readonly say: (line: string) => void;
-  /** The caller of the command. Default: this process. */
-  readonly frontend?: Frontend | undefined;
   /** The inputs of the plan when the change was read, for detecting a stale plan. */
   readonly basis: PlanBasis;
   /** Whether an unfinished run is already rolling out this definition, so that `apply` resumes it. */
@@ -31,8 +29,8 @@ export interface Change {
   readonly upgrade: RehearsedChange | typeof unknownStart | null;
   /** Rejects if an unfinished operation refuses the change. Omit if `plan` does that. */
   admit?(): Promise<void>;
-  /** Prints the plan, and changes nothing. Returns 2 if there are changes. */
-  plan(answer: (plan: unknown) => void): Promise<ExitCode>;
+  /** Prints the plan, and changes nothing. */
+  plan(): Promise<PlanResult>;
   /** Reads whether a backup must precede the change. Call it after `plan`, which refuses a change that is impossible. */
   readBackupNeed(): Promise<BackupNeed>;
   /** Makes the change. Before it changes anything, it must call `verify` with the plan's current inputs, which refuses a stale plan. */
@@ -45,12 +43,12 @@ export interface Change {
     readonly backup?: boolean;
     /** The operator's own choice, for a need that shows only once the members can be reached. */
     readonly requestedBackup?: boolean | undefined;
-  }): Promise<ExitCode>;
+  }): Promise<void>;
   /**
    * Called instead of `apply` if the plan is empty. It completes any final steps that a killed command left undone, such as enabling
    * authentication.
    */
-  finish(): Promise<ExitCode>;
+  finish(): Promise<void>;
 }
 
 /** The options of `plan`. */
@@ -58,7 +56,6 @@ export interface PlanOptions {
   readonly out?: string | undefined;
   /** The path of a rehearsal record. */
   readonly rehearsal?: string | undefined;
-  readonly answer: (plan: unknown) => void;
 }
 
 /** The options of `apply`. */
@@ -73,24 +70,23 @@ export interface ApplyOptions {
   readonly confirm: Confirm;
 }
 
-/** Prints a change and whether it was rehearsed, and saves the plan if asked to. Returns 2 if there are changes. */
-export async function planChange(change: Change, { out, rehearsal, answer }: PlanOptions): Promise<ExitCode> {
+/** Prints a change and whether it was rehearsed, and saves the plan if asked to. */
+export async function planChange(change: Change, { out, rehearsal }: PlanOptions): Promise<PlanResult> {
   const status = await readRehearsalStatus(change, rehearsal);
-  let plan: unknown;
-  const code = await change.plan((result) => (plan = result));
-  if (code === 2) {
+  const plan = await change.plan();
+  if (plan.hasChanges) {
     sayStatus(change, status);
     announceBackup(change.say, chooseBackup(await change.readBackupNeed(), undefined));
   }
-  answer(plan);
-  if (out === undefined) return code;
-  await savePlan(out, change.basis, plan);
-  change.say(`saved to ${out}`);
-  return code;
+  if (out !== undefined) {
+    await savePlan(out, change.basis, plan.document);
+    change.say(`saved to ${out}`);
+  }
+  return plan;
 }
 
 /** Prints the plan, obtains approval from a prompt or a saved plan, and applies it. */
-export async function applyChange(change: Change, options: ApplyOptions): Promise<ExitCode> {
+export async function applyChange(change: Change, options: ApplyOptions): Promise<void> {
   const { cluster, say, basis, isResume } = change;
   const next = cluster.hints.other('plan');
   if (options.skipRehearsal?.trim() === '')
@@ -110,13 +106,13 @@ export async function applyChange(change: Change, options: ApplyOptions): Promis
   refuseStalePlan(planned, { ...ignoreMovedSsh(planned, basis), ...own }, next);
   const status = await readRehearsalStatus(change, options.rehearsal);
   if (isResume) say('an unfinished run is applying this definition, and will be resumed');
-  else if ((await change.plan(() => undefined)) === 0) return change.finish();
+  else if (!(await change.plan()).hasChanges) return change.finish();
   const override = admit(change, status, options.skipRehearsal);
   const need = await change.readBackupNeed();
   const choice = chooseBackup(need, options.backup);
   announceBackup(say, choice);
   if (options.saved === undefined && !(await options.confirm(buildPrompt(change, need, choice))))
-    return reportDeclined(change);
+    throw createDecline();
   const backup = choice.kind === 'taken';
   return change.apply({
     verify: (now) => refuseStalePlan(basis, now, next),

@@ -118,5 +118,5 @@ test('plan begins with the warnings', async () => {
     throw new Error(line);
   };
   const change = await readProvisionedChange(define('3.60.0'), { ...openSession(), say });
-  await expect(change.plan(() => undefined)).rejects.toThrow(/! .*has never run/);
+  await expect(change.plan()).rejects.toThrow(/! .*has never run/);
 });

@@ -1,5 +1,5 @@
 import { listClusterInstances } from '@moult/aws/internal';
-import { CommandFailed, type ExitCode } from '@moult/service';
+import { CommandFailed } from '@moult/service';
 import { backUpBeforeChange } from '../backup/backup.js';
 import { warnOfOutdatedBackup } from '../backup/restorable-backups.js';
 import { backUpIfIrreversible } from '../backup/version-step-backup.js';
@@ -135,25 +135,24 @@ function createUpgradeChange(given: Upgrading): Change {
   return {
     cluster,
     say: session.say,
-    frontend: session.frontend,
     basis,
     isResume,
     unfinishedPlan: isResume || !isRolledOut ? record.approved : undefined,
     upgrade,
     readBackupNeed: readNeed,
     admit: () => admitSession(session, isCreation ? 'create' : 'upgrade', facts).then(() => undefined),
-    plan: async (answer) => {
+    plan: async () => {
       await admitCommand(assignCommand(session, 'plan', facts).operations, { last: managed.last });
       if (from !== null) sayEdits(given, from);
       await sayWarnings(cluster, session, decision);
       await warnOfOutdatedBackup(session, wanted.definition);
-      const code = await planCluster(managed, answer);
+      const plan = await planCluster(managed);
       // Reports pending changes if the definition differs from the applied one, even with an empty plan: an edit may affect only the record
       // or Terraform's outputs.
       const isApplied =
         running.record !== null && digestOf(appliedDeployment(running.record)) === digestOf(wanted);
       const differs = !isBare(managed.situation) && (await planMemberChanges(session));
-      return isApplied && !differs ? code : 2;
+      return isApplied && !differs ? plan : { ...plan, hasChanges: true };
     },
     apply: async ({ verify, approved, override = record.override, backup = false, requestedBackup }) => {
       const hooks = applyHooks({
@@ -173,18 +172,17 @@ function createUpgradeChange(given: Upgrading): Change {
       // The record is read again, because another definition may have been applied during the prompt.
       const hasOtherDefinition = !isCurrent(await readDeployment(recordsOf(session)), wanted);
       const applying = assignCommand(session, isCreation ? 'create' : 'upgrade', { hasOtherDefinition });
-      if (isCreation) return applyMemberChanges(given, await create(applying, undefined, cautions, request));
-      await session.login();
-      return applyMemberChanges(
-        given,
-        await upgradeCluster(await readProvisioned(applying, { request }), cautions),
-      );
+      if (isCreation) await create(applying, cautions, request);
+      else {
+        await session.login();
+        await upgradeCluster(await readProvisioned(applying, { request }), cautions);
+      }
+      await applyMemberChanges(given);
     },
-    finish: (): Promise<ExitCode> => {
+    finish: async () => {
       // Runs `create` again, because a command that was killed right after creating the nodes has not enabled authentication yet.
-      if (continuesCreation(managed)) return create(assignCommand(session, 'create'));
-      session.say('nothing to do');
-      return Promise.resolve(0);
+      if (continuesCreation(managed)) await create(assignCommand(session, 'create'));
+      else session.say('nothing to do');
     },
   };
 }
@@ -196,13 +194,12 @@ async function planMemberChanges(session: ClusterSession): Promise<boolean> {
   return (await planClusterSettings(session)) || isPending;
 }
 
-async function applyMemberChanges({ session, managed }: Upgrading, code: ExitCode): Promise<ExitCode> {
-  if (code === 0 && managed.stack !== null)
-    await finishCleanup(assignCommand(session, 'upgrade'), managed.stack);
+async function applyMemberChanges({ session, managed }: Upgrading): Promise<void> {
+  if (managed.stack !== null) await finishCleanup(assignCommand(session, 'upgrade'), managed.stack);
   const isNew =
     isBare(managed.situation) ||
     (isOngoing(managed.situation) && managed.situation.record.intent === 'create');
-  return applyClusterSettings(session, code, isNew ? 'exempt' : 'planned');
+  return applyClusterSettings(session, isNew ? 'exempt' : 'planned');
 }
 
 const takeOver = 'This cluster was not created from a definition, so this first apply cannot be rolled back.';

@@ -50,7 +50,7 @@ test('a plan compares an edited copy with the shipped recipe', async () => {
   const copy = definedConsul({ ...current.definition, image }, '.');
   const images = { shippedRecipe: { peerPorts: '7001 7002' } } as never;
   const change = await readProvisionedChange({ ...copy, images }, { ...session, account: '111111111111' });
-  await expect(change.plan(() => undefined)).rejects.toThrow('cannot lose 7002');
+  await expect(change.plan()).rejects.toThrow('cannot lose 7002');
 });
 
 test('a member is rebuilt only if its image can rejoin', () => {

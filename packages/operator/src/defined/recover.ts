@@ -1,8 +1,5 @@
 import type { Selection } from '@moult/rolling-upgrade/internal';
-import { CommandFailed, type ExitCode } from '@moult/service';
-import { backUpBeforeChange } from '../backup/backup.js';
-import { readRunningStack } from '../backup/cluster-state.js';
-import { warnOfUnrestorableBackup } from '../backup/restorable-backups.js';
+import { CommandFailed } from '@moult/service';
 import { create } from '../provisioned/commands/create.js';
 import { rollback } from '../provisioned/commands/operate.js';
 import { replace } from '../provisioned/commands/replace.js';
@@ -13,8 +10,6 @@ import { type ClusterSession, clusterLabel, recordsOf } from '../provisioned/ses
 import { isLockedOut } from '../provisioned/stack/choose-spec.js';
 import { hasBusyVolume } from '../provisioned/stack/volume-changes.js';
 import type { Confirm } from '../rollout/confirm-write-loss.js';
-import { explainNoBackup, keepsData } from '../rollout/backup-choice.js';
-import { finalizeCluster } from '../rollout/finalize.js';
 import { isOngoing } from '../rollout/situation.js';
 import type { DefinedCluster } from './context.js';
 import { type DeploymentRecord, keepsInstances, readDeployment, releaseName } from './deployment-record.js';
@@ -27,7 +22,7 @@ export async function rollBackDefined(
   cluster: DefinedCluster,
   opened: ClusterSession,
   confirm: Confirm,
-): Promise<ExitCode> {
+): Promise<void> {
   const record = await requireRecord(opened);
   const { current, previous } = record;
   if (previous === null) {
@@ -53,17 +48,12 @@ export async function rollBackDefined(
   };
   // A rollback that keeps the instances is recorded only once Terraform has applied it, so that `repair` does not repeat one that failed.
   const hooks = keepsInstances(record) ? { afterApply: recordRollback } : { beforeApply: recordRollback };
-  const code = await rollback(session, confirm, 'previous-release', { ...hooks, volumes });
-  if (code !== 0) return code;
+  await rollback(session, confirm, 'previous-release', { ...hooks, volumes });
   opened.say('revert moult.config.ts and moult.lock.json too, or the next apply upgrades again');
   const { sizeGiB } = current.definition.volume;
   if (sizeGiB > previous.definition.volume.sizeGiB)
     opened.say(`keep volume.sizeGiB at ${String(sizeGiB)}, because volumes cannot shrink`);
-  return applyClusterSettings(
-    { ...session, release: session.release.previous ?? session.release },
-    code,
-    'exempt',
-  );
+  return applyClusterSettings({ ...session, release: session.release.previous ?? session.release }, 'exempt');
 }
 
 /** Keeps the data volumes as they are while EC2 would refuse to modify them, because a rollback must not wait hours for that. */
@@ -76,7 +66,7 @@ async function chooseVolumes(session: ClusterSession): Promise<'kept' | 'modifie
 }
 
 /** Replaces failed nodes, using the definition that the environment runs. Edits in `moult.config.ts` are ignored. */
-export async function repairDefined(cluster: DefinedCluster, opened: ClusterSession): Promise<ExitCode> {
+export async function repairDefined(cluster: DefinedCluster, opened: ClusterSession): Promise<void> {
   const record = await requireRecord(opened);
   const session = await admitSession(await loadRecordedSession(cluster, opened), 'create');
   const { stack, situation } = await readProvisioned(session);
@@ -94,7 +84,7 @@ export async function repairDefined(cluster: DefinedCluster, opened: ClusterSess
     const direction = leased.release.name === releaseName(current) ? 'forward' : 'back';
     if (direction !== record.direction) await recordDeployment(leased, { ...record, direction });
   };
-  return create(session, undefined, [], { beforeApply });
+  await create(session, [], { beforeApply });
 }
 
 /** Replaces the instances of the named nodes, using the definition that they ran. Edits in `moult.config.ts` are ignored. */
@@ -102,7 +92,7 @@ export async function replaceDefined(
   cluster: DefinedCluster,
   opened: ClusterSession,
   { only, confirm }: { readonly only: Selection; readonly confirm: Confirm },
-): Promise<ExitCode> {
+): Promise<void> {
   const { current, previous } = await requireRecord(opened);
   const recorded = await loadRecordedSession(cluster, opened);
   // A node may have run the current or the previous definition. If they differ, the session is built with both, so that each node keeps its
@@ -116,21 +106,14 @@ export async function replaceDefined(
   );
 }
 
-/** Finalizes the last upgrade of an environment. Edits in `moult.config.ts` are ignored. `requested` is false to decline the backup. */
-export async function finalizeDefined(
+/** Opens SSH for a finalization, and returns the session of the definition that the environment runs. */
+export async function prepareFinalization(
   cluster: DefinedCluster,
   opened: ClusterSession,
-  confirm: Confirm,
-  requested?: boolean,
-): Promise<ExitCode> {
+): Promise<ClusterSession> {
   if (cluster.service.finalization !== undefined)
     await openSsh(cluster, await admitSession(opened, 'finalize'));
-  const session = await loadRecordedSession(cluster, opened);
-  await warnOfUnrestorableBackup(session);
-  const whyNone = keepsData(session) ? explainNoBackup(cluster.service) : 'the environment is throwaway';
-  const take = async (): Promise<void> => backUpBeforeChange(session, await readRunningStack(session));
-  const backup = whyNone === undefined ? { take, requested } : { whyNone };
-  return finalizeCluster(await readProvisioned(session), confirm, backup);
+  return loadRecordedSession(cluster, opened);
 }
 
 /** Allows SSH from this machine without changing the definition, so that the members can be checked before anything else is changed. */

@@ -1,6 +1,6 @@
 import { readVolumeNodes, removedNode } from '@moult/aws/internal';
 import type { ClusterDescription, StackResize } from '@moult/cluster-stack/internal';
-import { CommandFailed, type ExitCode, requireCapability } from '@moult/service';
+import { CommandFailed, requireCapability } from '@moult/service';
 import { warnOfOutdatedBackup } from '../backup/restorable-backups.js';
 import { backUpBeforeChange } from '../backup/backup.js';
 import { openSsh, readRunningStack } from '../backup/cluster-state.js';
@@ -68,7 +68,6 @@ export async function readResizeChange(given: Resizing): Promise<Change> {
   return {
     cluster,
     say: session.say,
-    frontend: session.frontend,
     basis,
     isResume,
     upgrade: isResume || isPartial ? null : { from: from.definition, to: wanted.definition },
@@ -77,21 +76,22 @@ export async function readResizeChange(given: Resizing): Promise<Change> {
         isIrreversible: !hasRun && keepsData(session),
         whyNoBackup: hasRun ? 'an unfinished run is resumed' : explainNoBackup(cluster.service),
       }),
-    plan: async (answer) => {
+    plan: async () => {
       session.say(`definition: nodes: ${String(resize.from)} → ${String(resize.to)}`);
       session.say(cautionLine(requireCapability(cluster.service, 'resize').clients));
       session.say(cautionLine('After a resize, rollback undoes neither it nor the upgrade before it.'));
       const lostSettings = cluster.service.lostSettings?.resize;
       if (lostSettings !== undefined && resize.to > resize.from) session.say(cautionLine(lostSettings));
       await warnOfOutdatedBackup(session, wanted.definition);
-      if (!hasRun) return planCluster(await readProvisioned(session, { request }), answer);
+      if (!hasRun) return planCluster(await readProvisioned(session, { request }));
       reportOutcome(session, describeLastRun(last, session.hints, cluster.service.roleNames));
-      answer({ roll: last.progress.plan });
-      return 2;
+      return { hasChanges: true, document: { roll: last.progress.plan } };
     },
-    apply: async ({ verify, override, backup }): Promise<ExitCode> => {
-      if (countKeptNodes(stack, last) === resize.to)
-        return endResize(assignCommand(session, 'resize'), stack, request).then(() => 0);
+    apply: async ({ verify, override, backup }): Promise<void> => {
+      if (countKeptNodes(stack, last) === resize.to) {
+        await endResize(assignCommand(session, 'resize'), stack, request);
+        return;
+      }
       await session.login();
       if (backup === true) await backUpBeforeResize(given, verify);
       const applying: StackRequest = {
@@ -104,7 +104,7 @@ export async function readResizeChange(given: Resizing): Promise<Change> {
         override === undefined ? [] : [overrideCaution(override)],
       );
     },
-    finish: () => Promise.resolve(0),
+    finish: () => Promise.resolve(),
   };
 }
 

@@ -1,4 +1,3 @@
-import type { ExitCode } from '@moult/service';
 import { createOldImageRefusal } from '../backup/point-in-time.js';
 import { restore, type RestoreRequest } from '../backup/restore.js';
 import { assignCommand } from '../provisioned/session/admit-session.js';
@@ -14,7 +13,7 @@ export async function restoreDefined(
   cluster: DefinedCluster,
   opened: ClusterSession,
   request: Omit<RestoreRequest, 'creator'>,
-): Promise<ExitCode> {
+): Promise<void> {
   const creator: RestoreRequest['creator'] = async () => {
     requireCopySupport(cluster, request);
     const to = await resolveWantedDeployment(cluster, opened);
@@ -28,9 +27,9 @@ export async function restoreDefined(
         }),
     };
   };
-  const code = await restore(await loadRecordedSession(cluster, opened), { ...request, creator });
+  await restore(await loadRecordedSession(cluster, opened), { ...request, creator });
   // A backup brings its own cluster settings.
-  return applyClusterSettings(await loadRecordedSession(cluster, opened), code, 'exempt');
+  return applyClusterSettings(await loadRecordedSession(cluster, opened), 'exempt');
 }
 
 /**

@@ -1,12 +1,12 @@
 import { errorMessage } from '@moult/rolling-upgrade/internal';
-import { CommandFailed, type ExitCode } from '@moult/service';
+import { CommandFailed } from '@moult/service';
 import { openSsh } from '../backup/cluster-state.js';
 import { configuredChecks } from '../checks/runner-checks.js';
 import { isPlainObject } from '../definition/settings.js';
 import { observeCurrentRun, runUnderWay } from '../operations/current-run.js';
 import { readSettingsChange, recordSettingsEvent, replaySettings } from '../operations/settings-record.js';
 import { admitCommand } from '../operations/with-operation.js';
-import { reportOutcome } from '../program/outcome.js';
+import { CommandStopped } from '../program/outcome.js';
 import { assignCommand } from '../provisioned/session/admit-session.js';
 import { type ClusterSession, recordsOf, runnerOf } from '../provisioned/session/cluster-session.js';
 import { withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
@@ -20,16 +20,11 @@ import { restartForSettings, type SettingsEnd } from './settings-restarts.js';
  */
 export type Disruption = 'exempt' | 'planned';
 
-/** Gives the members the definition's `clusterSettings`, if the command before has succeeded. It resumes an unfinished change. */
-export async function applyClusterSettings(
-  given: ClusterSession,
-  before: ExitCode,
-  disruption: Disruption,
-): Promise<ExitCode> {
+/** Gives the members the definition's `clusterSettings`. It resumes an unfinished change. */
+export async function applyClusterSettings(given: ClusterSession, disruption: Disruption): Promise<void> {
   const { service, clusterSettings } = given.release;
-  if (before !== 0 || service.provisioning?.clusterSettings === undefined) return before;
-  if (clusterSettings === undefined && (await readSettingsChange(recordsOf(given))).length === 0)
-    return before;
+  if (service.provisioning?.clusterSettings === undefined) return;
+  if (clusterSettings === undefined && (await readSettingsChange(recordsOf(given))).length === 0) return;
   const session = disruption === 'exempt' ? keepSlots(given) : given;
   return continueChange(assignCommand(session, 'settings'), disruption);
 }
@@ -46,7 +41,7 @@ function keepSlots(session: ClusterSession): ClusterSession {
   };
 }
 
-async function continueChange(session: ClusterSession, disruption: Disruption): Promise<ExitCode> {
+async function continueChange(session: ClusterSession, disruption: Disruption): Promise<void> {
   const gates = disruption === 'planned' ? configuredChecks(runnerOf(session).checks) : null;
   const end = await session.interrupts
     .until('before the next restart', () =>
@@ -57,30 +52,28 @@ async function continueChange(session: ClusterSession, disruption: Disruption): 
       const because = `clusterSettings are not applied. ${errorMessage(error)}`;
       throw CommandFailed.of('member-unhealthy', 3, because, session.hints.other('status'));
     });
-  return reportEnd(session, end);
+  reportEnd(session, end);
 }
 
-function reportEnd(session: ClusterSession, end: SettingsEnd): ExitCode {
+function reportEnd(session: ClusterSession, end: SettingsEnd): void {
   const { hints } = session;
   switch (end.kind) {
     case 'unchanged':
-      return 0;
+      return;
     case 'done':
       session.say('done: every member has the cluster settings');
-      return 0;
+      return;
     case 'paused':
-      reportOutcome(session, {
+      throw new CommandStopped('needs-operator', {
         lines: [`paused: ${end.because}`],
         reasons: end.reasons,
         next: hints.other('resume', reasonPlaceholder),
       });
-      return 3;
     case 'aborted': {
       const lines = [
         'aborted: a member that has not restarted takes the stored cluster settings at its next start.',
       ];
-      reportOutcome(session, { lines, reasons: ['aborted'], next: hints.other('plan') });
-      return 3;
+      throw new CommandStopped('needs-operator', { lines, reasons: ['aborted'], next: hints.other('plan') });
     }
   }
 }
@@ -88,20 +81,19 @@ function reportEnd(session: ClusterSession, end: SettingsEnd): ExitCode {
 const requestEvents = { pause: 'paused', resume: 'resumed', abort: 'aborted' } as const;
 
 /**
- * Pauses, resumes or aborts the unfinished change of cluster settings. A live process reads the request before its next restart. Returns null
- * if there is no such change, or if a run is unfinished, which the request is meant for then.
+ * Pauses, resumes or aborts the unfinished change of cluster settings. A live process reads the request before its next restart. Returns false if there is no such change, or if a run is unfinished, which the request is meant for then.
  */
 export async function controlSettings(
   given: ClusterSession,
   { kind, because }: ControlRequest,
-): Promise<ExitCode | null> {
+): Promise<boolean> {
   const records = recordsOf(given);
-  if (given.release.service.provisioning?.clusterSettings === undefined) return null;
+  if (given.release.service.provisioning?.clusterSettings === undefined) return false;
   const change = replaySettings(await readSettingsChange(records));
-  if (change === null || runUnderWay(await observeCurrentRun(records)) !== null) return null;
+  if (change === null || runUnderWay(await observeCurrentRun(records)) !== null) return false;
   const session = assignCommand(given, kind);
   const { unfinished } = await admitCommand(session.operations);
-  if (unfinished.some((one) => one.kind === 'resize')) return null;
+  if (unfinished.some((one) => one.kind === 'resize')) return false;
   if (because.trim() === '') throw CommandFailed.of('request-rejected', 1, `${kind} needs a reason.`);
   const event = {
     kind: requestEvents[kind],
@@ -109,12 +101,14 @@ export async function controlSettings(
     by: session.holder,
     at: session.now().toISOString(),
   };
-  if (!(await recordSettingsEvent(records, event))) return null;
+  if (!(await recordSettingsEvent(records, event))) return false;
   session.say(`${kind} is recorded: ${because}`);
   if (kind !== 'resume') session.say('the change of cluster settings stops before its next restart');
-  if (kind === 'pause') return 0;
-  if (kind === 'abort') return continueChange(session, 'planned');
-  const resuming = assignCommand(given, 'settings');
-  await openSsh(resuming);
-  return continueChange(resuming, 'planned');
+  if (kind === 'abort') await continueChange(session, 'planned');
+  if (kind === 'resume') {
+    const resuming = assignCommand(given, 'settings');
+    await openSsh(resuming);
+    await continueChange(resuming, 'planned');
+  }
+  return true;
 }

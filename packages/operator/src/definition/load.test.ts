@@ -57,7 +57,7 @@ describe('the configuration file', () => {
 });
 
 test.each([
-  [{ node: 5 }, /orders: has no key node; its keys are name, service, image, nodes/],
+  [{ node: 5 }, /orders: has no key node; use nodes/],
   [{ environments: { prod: { nodes: '3' } } }, /environments\.prod\.nodes: must be a number/],
   [{ environments: {} }, /environments: must name at least one/],
   [{ service: { name: 'etcd', version: 'latest' } }, /service\.version: must be an exact version/],

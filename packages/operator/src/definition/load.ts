@@ -62,7 +62,7 @@ export function selectClusters(
   { cluster, environment }: Selection,
 ): readonly ClusterDefinition[] {
   if (all.length === 0) {
-    const because = `This folder has no ${configFileName} that exports a result of defineCluster. Create one with moult init SERVICE.`;
+    const because = `This folder has no ${configFileName} that exports a result of defineCluster. If the file exists, write export default before defineCluster. Otherwise create it with moult init SERVICE.`;
     throw CommandFailed.of('invalid-definition', 1, because);
   }
   const named = all.filter(({ name }) => cluster === undefined || name === cluster);

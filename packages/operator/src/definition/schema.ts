@@ -4,6 +4,7 @@ import { clusterNameSchema } from '../config/cluster-name.js';
 import type { CheckOptions, ClusterDefinition } from '../config/define-cluster.js';
 import { parseDuration } from '../config/duration.js';
 import { archiveSchema, networkSchema, settingSchema } from './resolved.js';
+import { keys } from './strict-keys.js';
 
 /** The maximum number of user tags. EC2 allows 50 per resource, and Moult needs some itself. */
 const maxTags = 30;
@@ -13,16 +14,6 @@ const path = z.string('must be a path').min(1, 'must not be empty');
 const list = <Item>(item: z.ZodType<Item>): z.ZodType<readonly Item[]> => z.array(item, 'must be a list');
 const yesOrNo = z.boolean('must be true or false');
 const source = z.string('must be a string').trim().toLowerCase().pipe(clientSourceSchema);
-
-/** An object whose unknown keys are reported together with the known ones. */
-function keys<Shape extends z.ZodRawShape>(shape: Shape): z.ZodObject<Shape, z.core.$strict> {
-  return z.strictObject(shape, {
-    error: (issue) =>
-      issue.code === 'unrecognized_keys'
-        ? `has no key ${issue.keys.join(', ')}; its keys are ${Object.keys(shape).join(', ')}`
-        : `must be an object with the keys ${Object.keys(shape).join(', ')}`,
-  });
-}
 
 /**
  * The schema of user tags. EC2 refuses keys with spaces or slashes because the tags are exposed in instance metadata, and IAM restricts the
@@ -51,7 +42,7 @@ const version = z
   .string('must be a string like 1.2.3')
   .trim()
   .transform((given) => given.replace(/^v/i, ''))
-  .pipe(z.string().regex(/^\d+(\.\d+){1,2}([-+][0-9A-Za-z.+-]+)?$/, 'must be an exact version like 1.2.3'));
+  .pipe(z.string().regex(/^\d[0-9A-Za-z.+-]*$/, 'must be an exact version like 1.2.3'));
 const settings = z.record(z.string(), settingSchema, 'must be an object');
 
 /** A release number, which may be written as `17` or `'17'`. */

@@ -1,4 +1,4 @@
-import { type Reason, reasonLines } from '@moult/service';
+import { type ExitCode, type Reason, reasonLines } from '@moult/service';
 import { type Frontend, frontendOf } from './frontend.js';
 
 /** How a command, or a part of it, has ended without an exception. */
@@ -35,8 +35,37 @@ export function reportOutcome(output: Output, outcome: Outcome): void {
   for (const line of formatOutcome(outcome)) output.say(line);
 }
 
-/** Reports that the operator has declined a confirmation prompt, and returns the exit code. */
-export function reportDeclined(output: Output): 1 {
-  reportOutcome(output, { lines: ['nothing was changed'], reasons: ['declined'] });
-  return 1;
+/** Why a command has stopped before its goal. */
+export type StopKind = 'declined' | 'interrupted' | 'needs-operator' | 'refused';
+
+/** The exit code that documents each kind of stop, in reports and on the command line. */
+export const stopCodes: Readonly<Record<StopKind, ExitCode>> = {
+  declined: 1,
+  'needs-operator': 3,
+  refused: 4,
+  interrupted: 130,
+};
+
+/**
+ * A command has stopped before its goal, although nothing has failed: for example, its run was paused. The steps that would follow are
+ * skipped, and the command's caller reports the outcome.
+ */
+export class CommandStopped extends Error {
+  override readonly name = 'CommandStopped';
+  readonly kind: StopKind;
+  readonly outcome: Outcome;
+  /** The command's result up to the stop, if it has one. */
+  readonly result: unknown;
+
+  constructor(kind: StopKind, outcome: Outcome, result?: unknown) {
+    super(outcome.lines[0] ?? 'The command did not finish.');
+    this.kind = kind;
+    this.outcome = outcome;
+    this.result = result;
+  }
+}
+
+/** The stop of a command whose confirmation prompt the operator has declined. */
+export function createDecline(): CommandStopped {
+  return new CommandStopped('declined', { lines: ['nothing was changed'], reasons: ['declined'] });
 }

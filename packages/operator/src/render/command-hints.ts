@@ -3,31 +3,6 @@ import type { Config } from '../config/config.js';
 import { sources } from '../config/sources.js';
 import { shellWord } from './shell-word.js';
 
-/** The subcommands of a release. */
-export type ReleaseCommandName =
-  | 'preflight'
-  | 'create'
-  | 'plan'
-  | 'upgrade'
-  | 'rollback'
-  | 'replace'
-  | 'renew-certificates'
-  | 'access'
-  | 'backup'
-  | 'restore'
-  | 'status'
-  | 'connect'
-  | 'outputs'
-  | 'pause'
-  | 'resume'
-  | 'abort'
-  | 'journal'
-  | 'destroy'
-  | 'test-create'
-  | 'test-upgrade'
-  | 'sweep'
-  | 'policy';
-
 /** Formats the commands in `next:` hints so that they can be pasted unchanged. */
 export interface CommandHints {
   /** The exact command that was run. Running it again resumes. */

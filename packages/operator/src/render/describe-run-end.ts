@@ -10,7 +10,7 @@ import { approvalName } from '../checks/approval.js';
 import { reasonPlaceholder, type CommandHints } from './command-hints.js';
 import { renameRolesInMessage, type RoleNames } from './role-names.js';
 import type { Reason } from '@moult/service';
-import { formatOutcome, type Outcome, type Output, reportOutcome } from '../program/outcome.js';
+import { CommandStopped, formatOutcome, type Outcome } from '../program/outcome.js';
 
 /** The final lines and the exit code of a run. */
 export interface RunEnding {
@@ -24,14 +24,14 @@ interface EndContext {
   readonly roles?: RoleNames;
 }
 
-/** Prints how a run ended and returns its exit code. `recoveryHint` is the command that follows an abort. */
-export function reportRunEnd(
-  runner: Output & { readonly hints: CommandHints; readonly roleNames?: RoleNames },
+/** The stop of a command whose run has not reached its goal. `recoveryHint` is the command that follows an abort. Pure. */
+export function createRunStop(
+  { hints, roleNames }: { readonly hints: CommandHints; readonly roleNames?: RoleNames },
   end: RunEnd,
   recoveryHint: string,
-): RunEnding['exitCode'] {
-  reportOutcome(runner, explainRunEnd(end, runner.hints, recoveryHint, { roles: runner.roleNames }));
-  return chooseExitCode(end);
+): CommandStopped {
+  const outcome = explainRunEnd(end, hints, recoveryHint, { roles: roleNames });
+  return new CommandStopped(end.kind === 'interrupted' ? 'interrupted' : 'needs-operator', outcome);
 }
 
 /** Whether a run did all that was planned. */

@@ -1,7 +1,7 @@
 import type { RunEnd } from '@moult/rolling-upgrade/internal';
-import { CommandFailed, type ExitCode } from '@moult/service';
+import { CommandFailed } from '@moult/service';
 import { observeCurrentRun } from '../operations/current-run.js';
-import { reportOutcome } from '../program/outcome.js';
+import { CommandStopped } from '../program/outcome.js';
 import type { ManagedCluster } from './managed-cluster.js';
 
 /** Whether a check has paused a run and requested its rollback. Always false after an interrupt, so that the operator decides. */
@@ -11,11 +11,11 @@ export function isRollbackDue({ runner }: ManagedCluster, end: RunEnd): end is R
   );
 }
 
-/** Rolls back after a firing alarm. Returns null if the rollback is refused, which leaves the run paused. */
+/** Rolls back after a firing alarm. Returns the command's stop, or null if the rollback is refused, which leaves the run paused. */
 export async function rollBackAutomatically(
   cluster: ManagedCluster,
   because: string,
-): Promise<ExitCode | null> {
+): Promise<CommandStopped | null> {
   const { runner, records } = cluster;
   if (cluster.rollBack === undefined) return null;
   // Safety rule: a run that does not change the image, such as a change of instance type, is not rolled back automatically. A rollback
@@ -26,14 +26,15 @@ export async function rollBackAutomatically(
   }
   runner.say(`rolling back: ${because}`);
   try {
-    const code = await cluster.rollBack();
-    if (code !== 0) return code;
+    await cluster.rollBack();
   } catch (error) {
     const { phase } = (await observeCurrentRun(records)).progress;
     if (!(error instanceof CommandFailed) || phase.kind !== 'paused') throw error;
     runner.say(`the automatic rollback was refused: ${error.message}`);
     return null;
   }
-  reportOutcome(runner, { lines: [`the upgrade was rolled back: ${because}`], reasons: ['rolled-back'] });
-  return 3;
+  return new CommandStopped('needs-operator', {
+    lines: [`the upgrade was rolled back: ${because}`],
+    reasons: ['rolled-back'],
+  });
 }

@@ -1,4 +1,4 @@
-import { CommandFailed, type ExitCode } from '@moult/service';
+import { CommandFailed } from '@moult/service';
 import { expect, test } from 'vitest';
 import { adoptedTarget } from '../adopted/adopted-target.js';
 import { adoptedScenario, managedOf } from '../testing/adopted-scenario.js';
@@ -31,36 +31,34 @@ async function cluster() {
 }
 
 const canary = { approval: 'canary' };
+const awaitsApproval = { kind: 'needs-operator', outcome: { reasons: ['paused', 'approval-required'] } };
 
 test('plan lists the checks, upgrade exits with 3 after the canary, and resume approves', async () => {
   const { read, resume, lines, stopped } = await cluster();
-  await planCluster(await read(canary), () => undefined);
+  await planCluster(await read(canary));
   expect(lines.join('\n')).toContain('approval: after the canary');
-  expect(await upgradeCluster(await read(canary))).toBe(3);
-  expect(lines).toContain('reason: approval-required');
-  expect(await upgradeCluster(await read(canary))).toBe(3);
+  await expect(upgradeCluster(await read(canary))).rejects.toMatchObject(awaitsApproval);
+  await expect(upgradeCluster(await read(canary))).rejects.toMatchObject(awaitsApproval);
   expect(new Set(stopped).size).toBe(1);
-  expect(await resume(canary)).toBe(0);
+  await resume(canary);
   expect(lines.join('\n')).toContain('approved by test');
 });
 
 test('a command that confirms every prompt, as with --yes, approves no node', async () => {
-  const { read, lines, stopped } = await cluster();
+  const { read, stopped } = await cluster();
   const managed = await read(canary);
-  expect(
-    await rollOut(assignCluster(managed, 'upgrade'), upgradeRequest(managed), () => Promise.resolve(true)),
-  ).toBe(3);
-  expect(lines).toContain('reason: approval-required');
+  await expect(
+    rollOut(assignCluster(managed, 'upgrade'), upgradeRequest(managed), () => Promise.resolve(true)),
+  ).rejects.toMatchObject(awaitsApproval);
   expect(new Set(stopped).size).toBe(1);
 });
 
 test.each([undefined, { approval: 'sometimes' }])(
   'a runner with the checks %j begins no further node',
   async (checks) => {
-    const { read, resume, lines, stopped } = await cluster();
-    await upgradeCluster(await read(canary));
-    expect(await resume(checks)).toBe(3);
-    expect(lines.join('\n')).toContain('not configured here: approval');
+    const { read, resume, stopped } = await cluster();
+    await expect(upgradeCluster(await read(canary))).rejects.toMatchObject(awaitsApproval);
+    await expect(resume(checks)).rejects.toThrow('not configured here: approval');
     expect(new Set(stopped).size).toBe(1);
   },
 );
@@ -74,15 +72,16 @@ test('invalid checks refuse an upgrade before any change', async () => {
 });
 
 test('an automatic rollback exits with 3, and a refused one leaves the run paused', async () => {
-  const { read, lines } = await cluster();
-  await upgradeCluster(await read(canary));
+  const { read } = await cluster();
+  await expect(upgradeCluster(await read(canary))).rejects.toMatchObject(awaitsApproval);
   const managed = await read(canary);
-  const attempt = (rollBack: () => Promise<ExitCode>) =>
-    rollBackAutomatically({ ...managed, rollBack }, 'alarm');
+  const attempt = (rollBack: () => Promise<void>) => rollBackAutomatically({ ...managed, rollBack }, 'alarm');
   expect(await attempt(() => Promise.reject(CommandFailed.of('no-way-back', 4, 'No downgrade.')))).toBeNull();
   expect((await observeCurrentRun(managed.records)).progress.phase.kind).toBe('paused');
-  expect(await attempt(() => Promise.resolve(0))).toBe(3);
-  expect(lines.at(-1)).toBe('reason: rolled-back');
+  expect(await attempt(() => Promise.resolve())).toMatchObject({
+    kind: 'needs-operator',
+    outcome: { reasons: ['rolled-back'] },
+  });
 });
 
 test('no automatic rollback starts after Ctrl-C', async () => {
@@ -98,7 +97,9 @@ test('a run that keeps the image is not rolled back automatically', async () => 
   const managed = await read(canary);
   const target = await managed.prepare(null);
   const keeping = { ...target, origin: () => Promise.resolve({ keepsImage: true } as const) };
-  await upgradeCluster({ ...managed, prepare: () => Promise.resolve(keeping) });
+  await expect(upgradeCluster({ ...managed, prepare: () => Promise.resolve(keeping) })).rejects.toMatchObject(
+    awaitsApproval,
+  );
   const rollBack = () => Promise.reject(new Error('a rollback was started'));
   expect(await rollBackAutomatically({ ...managed, rollBack }, 'alarm')).toBeNull();
 });

@@ -29,7 +29,7 @@ async function paused(seen: Partial<ObservedService> = { catchUp }) {
       resume: () => Promise.resolve({ ...deployment, report: { ...deployment.report, observe } }),
     };
   };
-  await upgradeCluster(await read());
+  await expect(upgradeCluster(await read())).rejects.toMatchObject({ kind: 'needs-operator' });
   return {
     progress: async () => (await read()).last.progress,
     resume: async (deadlinesMs: Record<string, number>) =>
@@ -40,7 +40,7 @@ async function paused(seen: Partial<ObservedService> = { catchUp }) {
 test('resume journals higher deadlines; those of steps with every member up need no log', async () => {
   const { resume, progress } = await paused();
   const deadlinesMs = { prove: hour, 'save-snapshot': 5 * hour };
-  expect(await resume(deadlinesMs)).toBe(0);
+  await resume(deadlinesMs);
   expect(await progress()).toMatchObject({ deadlinesMs });
 });
 

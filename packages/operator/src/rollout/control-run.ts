@@ -11,7 +11,7 @@ import {
   type MemberTimeoutRequest,
   spanText,
 } from '@moult/rolling-upgrade/internal';
-import { CommandFailed, type ExitCode } from '@moult/service';
+import { CommandFailed } from '@moult/service';
 import { runnerClock } from '../program/runner-clock.js';
 import { journalOf, runToResume } from '../operations/current-run.js';
 import { describeDeadlines } from './journal.js';
@@ -30,7 +30,7 @@ export interface ControlRequest extends Pick<Ask, 'kind' | 'because'> {
  * Records a request to pause, resume or abort in the journal. A live runner reads it before its next step; without one, this command
  * resumes or aborts the run itself.
  */
-export async function controlRun(cluster: ManagedCluster, request: ControlRequest): Promise<ExitCode> {
+export async function controlRun(cluster: ManagedCluster, request: ControlRequest): Promise<void> {
   const { runner, records } = cluster;
   const { kind, record, cluster: admitted } = await decideAction(request.kind, cluster);
   const { member: memberMs, ...deadlinesMs } = request.deadlinesMs ?? {};
@@ -55,7 +55,6 @@ export async function controlRun(cluster: ManagedCluster, request: ControlReques
   const isAborting = request.kind === 'abort' || cluster.situation.kind === 'aborting';
   if (kind !== 'record') return resumeRun(admitted, record, deployment, isAborting);
   runner.say('the runner stops at its next safe point');
-  return 0;
 }
 
 function refuseInvalidMemberMs({ last }: ManagedCluster, memberMs: number): void {

@@ -40,9 +40,7 @@ async function recordBegun(world: FinalizableCluster, version: string): Promise<
 }
 
 async function statusOf(cluster: ManagedCluster): Promise<RunStatus['finalization']> {
-  const answers: RunStatus[] = [];
-  await printClusterStatus(cluster, (status) => answers.push(status));
-  return answers[0]?.finalization;
+  return (await printClusterStatus(cluster)).finalization;
 }
 
 /** Opens the cluster with one of the simulation's images as the rollout target. */
@@ -93,7 +91,7 @@ test('with nothing pending, nothing is asked or recorded', async () => {
 
 test('a service without the capability has nothing to finalize, and no such status', async () => {
   const cluster = await managedOf((await adoptedScenario('')).session);
-  expect(await finalizeCluster(cluster, unasked)).toBe(0);
+  await finalizeCluster(cluster, unasked);
   expect(await statusOf(cluster)).toBeUndefined();
 });
 
@@ -273,7 +271,7 @@ test('an unfinished finalization blocks another version, also where it is planne
   const world = await pending();
   await recordBegun(world, world.version);
   const cluster = await aimedAt(world, '2');
-  await expect(planCluster(cluster, () => undefined)).rejects.toMatchObject(unfinished);
+  await expect(planCluster(cluster)).rejects.toMatchObject(unfinished);
   await expect(upgradeCluster(cluster)).rejects.toMatchObject(unfinished);
   const { target } = await cluster.preview();
   if (target === null) throw new Error('there is no target');
@@ -288,6 +286,6 @@ test('an unfinished finalization blocks another version, also where it is planne
 test('a plan that keeps the version warns of an unfinished finalization', async () => {
   const world = await pending();
   await recordBegun(world, world.version);
-  expect(await planCluster(await aimedAt(world, '1'), () => undefined)).toBe(0);
+  expect(await planCluster(await aimedAt(world, '1'))).toMatchObject({ hasChanges: false });
   expect(world.lines).toContainEqual(expect.stringMatching(/^ {2}! .* finalize$/));
 });

@@ -23,7 +23,7 @@ import {
   unfinishedFinalization,
 } from '../operations/finalization-record.js';
 import { admitCommand, fenceRuns, withOperation } from '../operations/with-operation.js';
-import { reportDeclined } from '../program/outcome.js';
+import { createDecline } from '../program/outcome.js';
 import { assignCluster } from './admit-action.js';
 import { runningVersions } from './finalization-state.js';
 import type { ManagedCluster, Members } from './managed-cluster.js';
@@ -78,7 +78,7 @@ export async function finalizeCluster(
   cluster: ManagedCluster,
   confirm: Confirm,
   backup: FinalizationBackup = { whyNone: adoptedBackups },
-): Promise<ExitCode> {
+): Promise<void> {
   const { runner, records, context, last, scope } = assignCluster(cluster, 'finalize');
   await admitCommand(scope, { last });
   if (['nothing-yet', 'stack-unfinished', 'stack-lost', 'no-machines'].includes(cluster.situation.kind)) {
@@ -88,7 +88,7 @@ export async function finalizeCluster(
   const finalizer = await cluster.finalizer();
   if (finalizer === null) {
     runner.say('nothing to finalize: no finalization step is defined for this service');
-    return 0;
+    return;
   }
   return finalizer.withMembers(async (members) => {
     const finalizing = { runner, records, finalization: finalizer.finalization, members };
@@ -99,13 +99,12 @@ export async function finalizeCluster(
       const whyNoBackup = shown.resumed === null ? backup.whyNone : 'an unfinished finalization is resumed';
       const choice = chooseBackup({ isIrreversible: true, whyNoBackup }, backup.requested);
       if (!(await confirm(warnInPrompt(`Finalize ${context.environment} to ${target}?`, choice))))
-        return reportDeclined(runner);
+        throw createDecline();
       if (choice.kind === 'taken') await backup.take?.();
     }
     if (target !== undefined || shown.obsolete !== null)
       await withOperation(scope, runner, ({ still }) => carryOut(finalizing, shown, still));
     runner.say(target === undefined ? 'nothing to finalize' : `done: every member is finalized to ${target}`);
-    return 0;
   });
 }
 

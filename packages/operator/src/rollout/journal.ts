@@ -3,9 +3,8 @@ import { listRuns, S3SettingsJournal, type SettingsEntry } from '@moult/aws/inte
 import { spelledOut, terminalLine } from '@moult/image-builder/internal';
 import { type Deadlines, type Entry, type Journal, spanText } from '@moult/rolling-upgrade/internal';
 import type { Interrupts } from '../program/interrupts.js';
-import { printText } from '../program/say.js';
 import type { CommandHints } from '../render/command-hints.js';
-import { CommandFailed, type ExitCode } from '@moult/service';
+import { CommandFailed } from '@moult/service';
 import { observeCurrentRun, journalOf, type RunRecords } from '../operations/current-run.js';
 import { readFinalizations } from '../operations/finalization-record.js';
 
@@ -15,19 +14,19 @@ const followMs = 1_000;
 /** The options of `journal`. */
 export interface JournalOptions {
   /** The name of the run to print. Default: the current or last run. */
-  readonly run?: string;
-  readonly follow?: true;
-  readonly json?: true;
-  /** Receives each line. Default: it is printed to standard output. */
-  readonly print?: (line: string) => void;
+  readonly run?: string | undefined;
+  readonly follow?: true | undefined;
+  readonly json?: true | undefined;
+  /** Receives each line. */
+  readonly print: (line: string) => void;
 }
 
 /** Prints a run's journal. With `follow`, continues until the run finishes or the command is interrupted. */
 export async function printJournal(
   { interrupts, hints }: { readonly interrupts: Interrupts; readonly hints: CommandHints },
   records: RunRecords,
-  { run: named, follow, json, print: write = (line) => printText(`${line}\n`) }: JournalOptions,
-): Promise<ExitCode> {
+  { run: named, follow, json, print: write }: JournalOptions,
+): Promise<void> {
   const run = await chooseRun(records, named, hints);
   const asText = json === true ? spelledOut : terminalLine;
   const print = (line: string): void => write(asText(line));
@@ -42,7 +41,6 @@ export async function printJournal(
   );
   // The events after the run are appended only to the text output, because every line of `--json` must be a journal entry.
   if (json !== true) for (const event of await readLaterEvents(records, run)) print(laterEventLine(event));
-  return 0;
 }
 
 /** Reads the journal of a run. Default: the current or last one. */

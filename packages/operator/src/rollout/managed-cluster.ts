@@ -13,7 +13,7 @@ import type {
   Selection,
   ObservedService,
 } from '@moult/rolling-upgrade/internal';
-import type { ClusterConnection, ExitCode, Finalization, KeyValueClient, MarkerWrites } from '@moult/service';
+import type { ClusterConnection, Finalization, KeyValueClient, MarkerWrites } from '@moult/service';
 import type { CheckSetup } from '../checks/runner-checks.js';
 import type { Interrupts } from '../program/interrupts.js';
 import type { CommandHints } from '../render/command-hints.js';
@@ -53,7 +53,7 @@ export interface ManagedCluster {
   /** Returns this cluster with the image from before the last upgrade as its target. Rejects if there is no such image. */
   previous(): Promise<ManagedCluster>;
   /** Reads the cluster again and rolls it back, unless that would discard writes. Absent if this command must not roll back. */
-  readonly rollBack?: (() => Promise<ExitCode>) | undefined;
+  readonly rollBack?: (() => Promise<void>) | undefined;
   /** Returns the nodes and connections on which an unfinished run continues. */
   resume(record: RunRecord): Promise<Deployment>;
   /** Rejects if aborting the unfinished run would leave a node without a way to recover. */

@@ -1,4 +1,3 @@
-import type { ExitCode } from '@moult/service';
 import { sayDetails } from '../program/say.js';
 import { type AgentStatus, formatAgents, summariseAgents } from '../render/agent-lines.js';
 import { cautionLine, idleLines, planLines, shortPlanLines } from '../render/plan-lines.js';
@@ -13,8 +12,15 @@ import { readPlanNames } from './plan-names.js';
 import { planRollout, upgradeRequest } from './plan-rollout.js';
 import { describeLastRun } from './status.js';
 
-/** Prints what an upgrade would do, in which order and why. Changes nothing. Returns 2 if there are changes. */
-export async function planCluster(given: ManagedCluster, answer: (plan: unknown) => void): Promise<ExitCode> {
+/** A plan of changes. */
+export interface PlanResult {
+  readonly hasChanges: boolean;
+  /** The plan as `--json` prints it, and as `--out` saves it. */
+  readonly document: Readonly<Record<string, unknown>>;
+}
+
+/** Prints what an upgrade would do, in which order and why. Changes nothing. */
+export async function planCluster(given: ManagedCluster): Promise<PlanResult> {
   const { cluster, unfinished } = await decideAction('plan', given);
   const { runner, last } = cluster;
   const request = upgradeRequest(cluster);
@@ -30,13 +36,14 @@ export async function planCluster(given: ManagedCluster, answer: (plan: unknown)
     const names = await readPlanNames(target.deployment, plan, seen);
     sayDetails(runner.say, planLines(plan, seen, names), shortPlanLines(plan, seen, names));
     runner.say(expectedLine(plan));
-    answer({ ...result, ...agents, roll: plan });
-    return 2;
+    return { hasChanges: true, document: { ...result, ...agents, roll: plan } };
   }
   const isIdle = planned?.kind === 'nothing-to-do';
   if (isIdle) for (const line of idleLines(planned)) runner.say(line);
-  answer({ ...result, ...agents, roll: null, ...(isIdle ? { cautions: planned.cautions } : {}) });
-  return hasChanges ? 2 : 0;
+  return {
+    hasChanges,
+    document: { ...result, ...agents, roll: null, ...(isIdle ? { cautions: planned.cautions } : {}) },
+  };
 }
 
 /** Prints the client agents, compared with the version that the members will have. */

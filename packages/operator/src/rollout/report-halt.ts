@@ -2,14 +2,14 @@ import type { RunRecord } from '@moult/aws/internal';
 import type { Entry, Halt, Plan, RunEnd } from '@moult/rolling-upgrade/internal';
 import { describeCauses } from '../diagnosis/remedies.js';
 import { readEntries } from '../operations/current-run.js';
-import { type Outcome, reportOutcome } from '../program/outcome.js';
+import { CommandStopped, type Outcome } from '../program/outcome.js';
 import { explainRunEnd } from '../render/describe-run-end.js';
 import type { Deployment, ManagedCluster, RepairAdvice } from './managed-cluster.js';
 import { omitRollback } from './recovery-command.js';
 import { adviseStoppedRun } from './stopped-run-advice.js';
 
-/** Prints a halt with the members' current problems, and the command that follows from them. Returns that advice, if there is any. */
-export async function reportHalt(
+/** Describes a halt with the members' current problems. `advice` is the command that follows from them, if there is any. */
+export async function explainHalt(
   { runner, records }: Pick<ManagedCluster, 'records' | 'runner'>,
   deployment: Deployment,
   {
@@ -17,21 +17,21 @@ export async function reportHalt(
     plan,
     end,
   }: { readonly run: string; readonly plan: Plan; readonly end: RunEnd & { kind: 'halted' } },
-): Promise<Outcome | null> {
+): Promise<{ readonly stop: CommandStopped; readonly advice: Outcome | null }> {
   const { hints, roleNames: roles } = runner;
-  // The journal and the observation only improve the advice, so the halt is printed even if they cannot be read.
+  // The journal and the observation only improve the advice, so the halt is described even if they cannot be read.
   const [entries, found] = await Promise.all([
     readEntries(records, run).catch(() => []),
     observeCauses(deployment).catch(() => null),
   ]);
   const own = explainRunEnd(end, hints, hints.other('status'), { entries, roles });
   const advice = adviseStoppedRun(hints, { plan, phase: end }, found?.repair);
-  reportOutcome(runner, {
+  const outcome = {
     ...own,
     ...advice,
     lines: [...own.lines, ...(found?.causes ?? []), ...(advice?.lines ?? [])],
-  });
-  return advice;
+  };
+  return { stop: new CommandStopped('needs-operator', outcome), advice };
 }
 
 /** Gives the halts of a journal the commands that were printed, for the report. `advice` belongs to the last halt. Pure. */

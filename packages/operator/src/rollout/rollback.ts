@@ -1,4 +1,4 @@
-import { CommandFailed, type ExitCode, type Reason } from '@moult/service';
+import { CommandFailed, type Reason } from '@moult/service';
 import { askOnce, type Confirm, confirmWriteLoss } from './confirm-write-loss.js';
 import { recordControl } from './control-run.js';
 import { observeCurrentRun, journalOf } from '../operations/current-run.js';
@@ -15,7 +15,7 @@ import { rollOut } from './upgrade.js';
 export async function rollBackCluster(
   given: ManagedCluster,
   ask: Confirm = () => Promise.resolve(false),
-): Promise<ExitCode> {
+): Promise<void> {
   const confirm = askOnce(ask);
   const action = await decideAction('rollback', given);
   const { cluster } = action;
@@ -30,8 +30,7 @@ export async function rollBackCluster(
   await checkBeforeAbort(back, confirm);
   if (abort === 'to-record')
     await recordControl(runner, journalOf(records, record.run), { kind: 'abort', because: 'rollback' });
-  const code = await finishAbort(cluster, deployment, record);
-  if (code !== 0) return code;
+  await finishAbort(cluster, deployment, record);
   return rollOut(back, createRequest(back, await observeCurrentRun(records)), confirm);
 }
 

@@ -2,12 +2,17 @@ import type { RunRecord } from '@moult/aws/internal';
 import { describeIntent, type TestWrites } from '@moult/report/internal';
 import { countNodesAfter, diagnose } from '@moult/rolling-upgrade';
 import { errorMessage, type Observation, type RunEnd } from '@moult/rolling-upgrade/internal';
-import type { ExitCode } from '@moult/service';
 import { describeCauses } from '../diagnosis/remedies.js';
 import { frontendOf } from '../program/frontend.js';
-import { type Outcome, reportOutcome } from '../program/outcome.js';
+import { CommandStopped, type Outcome, stopCodes } from '../program/outcome.js';
 import { sayDetails } from '../program/say.js';
-import { describeAbort, explainRunEnd, isDone, reportRunEnd, undoLines } from '../render/describe-run-end.js';
+import {
+  describeAbort,
+  explainRunEnd,
+  isDone,
+  createRunStop,
+  undoLines,
+} from '../render/describe-run-end.js';
 import { runPlanLines, shortPlanLines } from '../render/plan-lines.js';
 import type { CommandEnd } from '../report/run-report.js';
 import { writeReport } from '../report/write-report.js';
@@ -31,7 +36,7 @@ import { sayPending } from './finalization-state.js';
 import type { Deployment, PlannedRollout, Target, AdmittedCluster } from './managed-cluster.js';
 import { readPlanNames } from './plan-names.js';
 import { findUndecidedNodes, recoveryCommand, omitRollback } from './recovery-command.js';
-import { adaptHalts, reportHalt } from './report-halt.js';
+import { adaptHalts, explainHalt } from './report-halt.js';
 import { verifyConverged } from './verify-converged.js';
 
 /** A plan to begin. */
@@ -48,7 +53,7 @@ interface NewRollout {
 export async function startRun(
   cluster: AdmittedCluster,
   { target, planned, last, confirm }: NewRollout,
-): Promise<ExitCode> {
+): Promise<void> {
   const { runner, records } = cluster;
   const { plan, seen } = planned;
   await confirmWriteLoss(plan, confirm);
@@ -68,7 +73,7 @@ export async function resumeRun(
   record: RunRecord,
   opened?: Deployment,
   isAborting: boolean = cluster.situation.kind === 'aborting',
-): Promise<ExitCode> {
+): Promise<void> {
   if (!isAborting)
     cluster.runner.say(`resuming ${nameRun(record)} to ${record.release}, begun ${record.since}`);
   return runToEnd(cluster, opened ?? (await cluster.resume(record)), {
@@ -78,12 +83,12 @@ export async function resumeRun(
   });
 }
 
-/** Carries out the recorded abort of the unfinished run, for a rollback that follows. Returns 0 once the run is over. */
+/** Carries out the recorded abort of the unfinished run, for a rollback that follows. Resolves once the run is over. */
 export function finishAbort(
   cluster: AdmittedCluster,
   deployment: Deployment,
   record: RunRecord,
-): Promise<ExitCode> {
+): Promise<void> {
   return runToEnd(cluster, deployment, {
     ...runToResume(cluster.last),
     record,
@@ -109,14 +114,14 @@ interface Findings {
 }
 
 /**
- * Executes a run, then verifies it or prints why it stopped. A report is written however it ends, provided that this command added to its
+ * Executes a run, then verifies it or describes why it stopped. A report is written however it ends, provided that this command added to its
  * journal.
  */
 async function runToEnd(
   cluster: AdmittedCluster,
   deployment: Deployment,
   rollout: CurrentRollout,
-): Promise<ExitCode> {
+): Promise<void> {
   const { runner, records } = cluster;
   const { run, plan } = rollout;
   const testWrites: TestWrites[] = [];
@@ -149,14 +154,15 @@ async function runToEnd(
     if (isRollbackDue(cluster, end)) {
       await report({ kind: 'code', code: 3 });
       progress.isMade = false;
-      const code = await rollBackAutomatically(cluster, end.because);
-      if (code !== null) return code;
+      const rolledBack = await rollBackAutomatically(cluster, end.because);
+      if (rolledBack !== null) throw rolledBack;
     }
-    const { code, ...findings } = await conclude(cluster, deployment, { ...rollout, end });
-    await report({ kind: 'code', code }, findings);
-    return code;
+    const { stop, ...findings } = await conclude(cluster, deployment, { ...rollout, end });
+    await report({ kind: 'code', code: stop === undefined ? 0 : stopCodes[stop.kind] }, findings);
+    if (stop !== undefined) throw stop;
   } catch (error) {
-    await report({ kind: 'failed', says: errorMessage(error) });
+    // A stop has been reported already.
+    if (!(error instanceof CommandStopped)) await report({ kind: 'failed', says: errorMessage(error) });
     throw error;
   }
 }
@@ -176,38 +182,35 @@ function guardDeployment({ scope }: AdmittedCluster, deployment: Deployment, las
   };
 }
 
-/** Verifies a completed run, or prints why it stopped. */
+/** Verifies a completed run, or describes why it stopped. */
 async function conclude(
   cluster: AdmittedCluster,
   deployment: Deployment,
   { end, run, plan, record, precedesRollback }: CurrentRollout & { readonly end: RunEnd },
-): Promise<Findings & { readonly code: ExitCode }> {
+): Promise<Findings & { readonly stop?: CommandStopped }> {
   const { runner, records } = cluster;
   if (precedesRollback === true && end.kind === 'finished') {
     const out = end.left.length === 0 ? '' : `; still out: ${end.left.join(', ')}`;
     runner.say(`the ${describeIntent(record.intent)} is aborted${out}`);
-    return { code: 0 };
+    return {};
   }
   if (end.kind === 'finished' && !isDone(end))
     return concludeAbort(cluster, deployment, { end, plan, record });
   if (end.kind === 'halted')
-    return {
-      code: 3,
-      advice: await reportHalt(cluster, deployment, { run, plan, end: omitRollback(end, record) }),
-    };
-  if (!isDone(end)) return { code: reportRunEnd(runner, end, runner.hints.other('status')) };
+    return explainHalt(cluster, deployment, { run, plan, end: omitRollback(end, record) });
+  if (!isDone(end)) return { stop: createRunStop(runner, end, runner.hints.other('status')) };
   const last = await observeCurrentRun(records);
   if (plan.intent !== 'create' && plan.intent !== 'heal') {
     const after = await verifyConverged(runner, deployment, { plan, last });
     const finalizer = await cluster.finalizer();
     if (finalizer !== null) sayPending(runner, finalizer.finalization, after.service);
-    return { code: 0, after };
+    return { after };
   }
   await deployment.finish(plan, last);
-  return { code: 0 };
+  return {};
 }
 
-/** Prints the end of an aborted run. The nodes are observed first, because the journal knows only those that the run has stopped. */
+/** Describes the end of an aborted run. The nodes are observed first, because the journal knows only those that the run has stopped. */
 async function concludeAbort(
   { runner, records, context, scope }: AdmittedCluster,
   deployment: Deployment,
@@ -221,7 +224,7 @@ async function concludeAbort(
   const known = await Promise.all([deployment.report.observe(), observeCurrentRun(records)]).catch(
     () => null,
   );
-  if (known === null) return { code: reportRunEnd(runner, end, status) };
+  if (known === null) return { stop: createRunStop(runner, end, status) };
   const [after, { progress }] = known;
   const diagnosis = diagnose(
     { ...plan, nodes: plan.nodes.slice(0, plan.resize && countNodesAfter(plan, progress)) },
@@ -238,8 +241,10 @@ async function concludeAbort(
   const next =
     end.left.length === 0 ? await adviseAfterAbort(scope, record) : recoveryCommand(record, context);
   const outcome = explainRunEnd(end, runner.hints, isClear ? next : status, {});
-  reportOutcome(runner, { ...outcome, lines: describeAbort(end.left, diagnosis.out) });
-  return { code: 3, after };
+  return {
+    stop: new CommandStopped('needs-operator', { ...outcome, lines: describeAbort(end.left, diagnosis.out) }),
+    after,
+  };
 }
 
 /** The abort of a rotation's run leaves the rotation unfinished. */

@@ -3,6 +3,7 @@ import { afterEach, expect, test, vi } from 'vitest';
 import { adoptedTarget } from '../adopted/adopted-target.js';
 import * as clocks from '../program/runner-clock.js';
 import { adoptedScenario, managedOf } from '../testing/adopted-scenario.js';
+import { toExitCode } from '../testing/to-exit-code.js';
 import { type ControlRequest, controlRun } from './control-run.js';
 import type { ManagedCluster } from './managed-cluster.js';
 import { upgradeCluster } from './upgrade.js';
@@ -34,7 +35,7 @@ async function slowUpgrade() {
     };
   };
   /** Runs a command as a process of its own. */
-  const run = async (command: (cluster: ManagedCluster) => Promise<number>, settings = {}) => {
+  const run = async (command: (cluster: ManagedCluster) => Promise<void>, settings = {}) => {
     const lines: string[] = [];
     state.commands += 1;
     const holder = `process-${String(state.commands)}`;
@@ -46,13 +47,16 @@ async function slowUpgrade() {
       if (event.kind === 'recorded' && 'step' in event.entry.fact && event.entry.fact.step === 'prove')
         state.isSlow = true;
     };
-    const code = await command({
-      ...managed,
-      runner: { ...managed.runner, report: 'off', onEvent },
-      check: () => Promise.resolve(target),
-      prepare: () => Promise.resolve(target),
-      checkAbort: () => Promise.resolve(),
-    });
+    const code = await toExitCode(
+      managed.runner,
+      command({
+        ...managed,
+        runner: { ...managed.runner, report: 'off', onEvent },
+        check: () => Promise.resolve(target),
+        prepare: () => Promise.resolve(target),
+        checkAbort: () => Promise.resolve(),
+      }),
+    );
     return { code, text: lines.join('\n') };
   };
   const control = (request: ControlRequest, settings = {}) =>

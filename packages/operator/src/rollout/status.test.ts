@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { formatOutcome } from '../program/outcome.js';
 import { commandHints } from '../render/command-hints.js';
 import { account, testSession } from '../testing/test-session.js';
-import { readReleaseStatus as status } from '../cluster/release-status.js';
+import { readReleaseStatus as status } from '../testing/release-status.js';
 import { describeSituation } from './status.js';
 
 const where = {
@@ -53,7 +53,7 @@ test('status warns of expiring credentials, even without a cluster', async () =>
   const end = new Date(Date.now() + 30 * 60_000);
   const { session, said } = testSession(account({}, () => end));
   const elsewhere = { ...session, config: { ...session.config, environment: 'new' } };
-  expect(await status(elsewhere, () => undefined)).toBe(0);
+  await status(elsewhere);
   expect(said.slice(0, -1)).toEqual(['no run is on record here', 'there is no cluster in new']);
   expect(said.at(-1)).toMatch(/^warning: The AWS credentials expire in (29|30) min/);
 });

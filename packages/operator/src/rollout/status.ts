@@ -1,5 +1,4 @@
 import type { Progress } from '@moult/rolling-upgrade/internal';
-import type { ExitCode } from '@moult/service';
 import { type CommandHints, reasonPlaceholder } from '../render/command-hints.js';
 import { explainRunEnd } from '../render/describe-run-end.js';
 import type { RoleNames } from '../render/role-names.js';
@@ -34,8 +33,7 @@ export interface RunStatus {
 /** Prints the current run and the health of every member. Changes nothing. */
 export async function printClusterStatus<Details extends Described>(
   cluster: Omit<ManagedCluster, 'describe'> & { describe(): Promise<Details> },
-  answer: (status: Details & RunStatus) => void,
-): Promise<ExitCode> {
+): Promise<Details & RunStatus> {
   const { runner, last, situation, context, scope } = assignCluster(cluster, 'read');
   const { progress, pointer } = last;
   const unfinished = await readUnfinished(scope, { last });
@@ -58,7 +56,7 @@ export async function printClusterStatus<Details extends Described>(
   report(adviseUnfinished(listed, isIdle));
   const finalization = await reportFinalization(cluster, repair);
   report(adviseLoginsDuringRun(situation, outcomes, details.rejectedLogins));
-  answer({
+  return {
     situation: situation.kind,
     run: pointer.record,
     phase: progress.plan === null ? null : progress.phase,
@@ -66,8 +64,7 @@ export async function printClusterStatus<Details extends Described>(
     unfinished: listed,
     ...(finalization === undefined ? {} : { finalization }),
     ...details,
-  });
-  return 0;
+  };
 }
 
 function readStop({ progress, pointer: { record } }: ObservedRun): Pick<Progress, 'phase' | 'plan'> {

@@ -1,4 +1,3 @@
-import type { ExitCode } from '@moult/service';
 import { cautionLine } from '../render/plan-lines.js';
 import { admitVersion, decideAction } from './admit-action.js';
 import { type Confirm, confirmWriteLoss } from './confirm-write-loss.js';
@@ -7,10 +6,7 @@ import { checkRollout, planRollout, upgradeRequest } from './plan-rollout.js';
 import { resumeRun, startRun } from './run-rollout.js';
 
 /** Upgrades a cluster, or resumes its unfinished upgrade. `cautions` are recorded with a new run. */
-export async function upgradeCluster(
-  given: ManagedCluster,
-  cautions: readonly string[] = [],
-): Promise<ExitCode> {
+export async function upgradeCluster(given: ManagedCluster, cautions: readonly string[] = []): Promise<void> {
   const action = await decideAction('upgrade', given);
   const { cluster } = action;
   if (action.kind === 'resume') return resumeRun(cluster, action.record);
@@ -22,7 +18,7 @@ export async function rollOut(
   cluster: AdmittedCluster,
   request: RolloutRequest,
   confirm?: Confirm,
-): Promise<ExitCode> {
+): Promise<void> {
   const { say } = cluster.runner;
   const checked = await checkRollout(cluster, request);
   await admitVersion(cluster, checked?.planned);
@@ -33,5 +29,4 @@ export async function rollOut(
   await cluster.completeLastRun?.();
   say(`nothing to do: ${planned.because.join('; ')}`);
   for (const caution of planned.cautions) say(cautionLine(caution));
-  return 0;
 }

@@ -6,10 +6,10 @@ import {
   type ObservedService,
   settingsSchema,
 } from '@moult/rolling-upgrade/internal';
-import { CommandFailed, type ExitCode, type ServiceDefinition } from '@moult/service';
+import { CommandFailed, type ServiceDefinition } from '@moult/service';
 import type { HeldLease } from '../account/held-lease.js';
 import { type OperationScope, withOperation } from '../operations/with-operation.js';
-import { reportDeclined } from '../program/outcome.js';
+import { createDecline } from '../program/outcome.js';
 import { cautionLine } from '../render/plan-lines.js';
 import type { Confirm } from '../rollout/confirm-write-loss.js';
 import type { Runner } from '../rollout/managed-cluster.js';
@@ -34,12 +34,17 @@ import {
   waitUntilHealthy,
 } from './transfer-leadership.js';
 
+/** The leaders before and after a switchover. */
+export interface LeaderChange {
+  readonly previousLeader: string;
+  readonly leader: string;
+}
+
 /** The input of `switchover`. */
 export interface SwitchoverRequest {
   /** The node that is to lead. Undefined selects one. */
   readonly node: string | undefined;
   readonly confirm: Confirm;
-  readonly answer: (result: { readonly previousLeader: string; readonly leader: string }) => void;
 }
 
 /** A cluster that has admitted the command, with open connections to its members. */
@@ -76,12 +81,15 @@ export function validateSwitchover(
  * itself. Safety rule: the cluster is assessed again under the lease, because the confirmation prompt may have been open for hours.
  * @throws {CommandFailed} (4) if nothing was changed; (3) if the members do not confirm the transfer.
  */
-export async function switchOver(cluster: SwitchoverCluster, request: SwitchoverRequest): Promise<ExitCode> {
+export async function switchOver(
+  cluster: SwitchoverCluster,
+  request: SwitchoverRequest,
+): Promise<LeaderChange> {
   const { runner, scope } = cluster;
   const switching = { ...cluster, settings: settingsSchema.parse(runner.settings ?? {}) };
   const shown = await assess(switching, request.node);
-  if (shown.kind === 'already-leads') return reportLeader(runner, request, shown.leader, shown.leader);
-  if (!(await confirmTransfer(runner, shown, request.confirm))) return reportDeclined(runner);
+  if (shown.kind === 'already-leads') return reportLeader(runner, shown.leader, shown.leader);
+  if (!(await confirmTransfer(runner, shown, request.confirm))) throw createDecline();
   const leader = await withOperation(scope, runner, async (lease) => {
     const fresh = await assess(switching, shown.to);
     if (fresh.kind === 'already-leads') return fresh.leader;
@@ -97,7 +105,7 @@ export async function switchOver(cluster: SwitchoverCluster, request: Switchover
     const because = `The leader has changed from ${shown.from} to ${fresh.from} in the meantime.`;
     throw CommandFailed.of('stale-plan', 4, because, runner.hints.other('status'));
   });
-  return reportLeader(runner, request, shown.from, leader);
+  return reportLeader(runner, shown.from, leader);
 }
 
 /** Runs every check that precedes a transfer. It changes nothing, and throws the refusal. */
@@ -210,14 +218,13 @@ function findFailure(
   return CommandFailed.of('deadline-exceeded', 3, because, runner.hints.other('switchover', to));
 }
 
-function reportLeader(runner: Runner, { answer }: SwitchoverRequest, previous: string, leader: string): 0 {
-  answer({ previousLeader: previous, leader });
+function reportLeader(runner: Runner, previous: string, leader: string): LeaderChange {
   runner.say(
     previous === leader
       ? `nothing to do: ${leader} already leads`
       : `done: ${leader} is the ${nameLeader(runner)}`,
   );
-  return 0;
+  return { previousLeader: previous, leader };
 }
 
 function nameLeader({ roleNames }: Runner): string {

@@ -6,6 +6,7 @@ import * as connections from '../adopted/open-adopted.js';
 import { finalizableCluster } from '../testing/finalizable-cluster.js';
 import { adoptable } from '../testing/adopted-account.js';
 import { SimulatedOperator } from '../testing/simulated-operator.js';
+import { toExitCode } from '../testing/to-exit-code.js';
 import { runUntil } from '../testing/unfinished-operations.js';
 import type { SwitchoverRequest } from './switch-over.js';
 import { switchOverAdopted, switchOverProvisioned } from './switchover-commands.js';
@@ -38,7 +39,7 @@ function openProvisioned(leadership: Leadership): Promise<Subject> {
     scenario,
     run: (request) => {
       account.hands = scenario.hands();
-      return switchOverProvisioned(session, request);
+      return toExitCode(session, switchOverProvisioned(session, request));
     },
     interruptUpgrade: () => {
       operator.edit({ version: '2' });
@@ -60,7 +61,7 @@ async function openAdopted(leadership: Leadership): Promise<Subject> {
   };
   return {
     scenario,
-    run: (request) => switchOverAdopted({ account, cluster: session.cluster }, request),
+    run: (request) => toExitCode(account, switchOverAdopted({ account, cluster: session.cluster }, request)),
     interruptUpgrade: () => expect(adopted.upgrade(kill)).rejects.toThrow('killed'),
   };
 }
@@ -68,7 +69,6 @@ async function openAdopted(leadership: Leadership): Promise<Subject> {
 const createRequest = (node?: string): SwitchoverRequest => ({
   node,
   confirm: () => Promise.resolve(true),
-  answer: () => undefined,
 });
 
 describe.each([

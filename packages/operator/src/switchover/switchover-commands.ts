@@ -1,4 +1,4 @@
-import { CommandFailed, type ExitCode } from '@moult/service';
+import { CommandFailed } from '@moult/service';
 import { type AdoptedSession, observeAdopted } from '../adopted/adopted-target.js';
 import { loadRecordedService } from '../adopted/cluster/services.js';
 import { type AdoptedOptions, readManagedAdopted } from '../adopted/managed-adopted.js';
@@ -13,13 +13,13 @@ import { admitSession } from '../provisioned/session/admit-session.js';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 import { assignCluster } from '../rollout/admit-action.js';
 import { observeUntilHealthy } from '../rollout/observe-until-healthy.js';
-import { switchOver, type SwitchoverRequest, validateSwitchover } from './switch-over.js';
+import { type LeaderChange, switchOver, type SwitchoverRequest, validateSwitchover } from './switch-over.js';
 
 /** Moves the leader of a cluster that Moult created. */
 export async function switchOverProvisioned(
   given: ClusterSession,
   request: SwitchoverRequest,
-): Promise<ExitCode> {
+): Promise<LeaderChange> {
   const session = await admitSession(given, 'switchover');
   const { service } = session.release;
   const { stack, situation, runner } = await readProvisioned(session);
@@ -52,7 +52,7 @@ export async function switchOverProvisioned(
 export async function switchOverAdopted(
   { account, cluster }: Omit<AdoptedSession, 'opened'>,
   request: SwitchoverRequest & Pick<AdoptedOptions, 'acceptLoss'>,
-): Promise<ExitCode> {
+): Promise<LeaderChange> {
   const connect = (): ReturnType<typeof openAdopted> => openAdopted(account, cluster);
   const { scope, runner, last } = assignCluster(
     await readManagedAdopted({ account, cluster }, connect, { acceptLoss: request.acceptLoss }),

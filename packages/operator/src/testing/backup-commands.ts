@@ -4,17 +4,12 @@ import { parseBackupCommand } from '../backup/backup-request.js';
 import { BackupAccount } from './backup-account.js';
 
 /** Runs the command `backup` with these operands, and returns its result. */
-export async function runBackup(
+export function runBackup(
   { session }: Pick<BackupAccount, 'session'>,
   operands: string[] = [],
   confirm: () => Promise<boolean> = () => Promise.resolve(true),
 ): Promise<unknown> {
-  let result: unknown;
-  await manageBackups(session, parseBackupCommand(operands, undefined), {
-    confirm,
-    answer: (data) => (result = data),
-  });
-  return result;
+  return manageBackups(session, parseBackupCommand(operands), confirm);
 }
 
 /** The IDs that `backup list` prints. */

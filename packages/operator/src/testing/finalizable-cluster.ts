@@ -12,6 +12,7 @@ import { readFinalizations } from '../operations/finalization-record.js';
 import { assignCluster } from '../rollout/admit-action.js';
 import { type AdoptedScenario, adoptedScenario, managedOf } from './adopted-scenario.js';
 import { adoptable } from './adopted-account.js';
+import { toExitCode } from './to-exit-code.js';
 
 /** The part of the test service that a test controls. */
 interface TestService {
@@ -84,7 +85,8 @@ export async function finalizableCluster(): Promise<FinalizableCluster> {
       await startRun(assignCluster({ ...managed, runner }, 'upgrade'), { target, planned, last });
       return serviceVersion;
     },
-    finalize: async (confirm = () => Promise.resolve(true)) => finalizeCluster(await read(), confirm),
+    finalize: async (confirm = () => Promise.resolve(true)) =>
+      toExitCode(account, finalizeCluster(await read(), confirm)),
     journal: async () =>
       (await readFinalizations(runRecordsOf(account, cluster))).entries.map(({ kind }) => kind),
   };

@@ -11,8 +11,6 @@ import { type ClusterSession, secretsOf } from '../provisioned/session/cluster-s
 import { FailingAccount } from './failing-account.js';
 import { newest, takeBackup } from './recovery-setup.js';
 
-const dialog = { confirm: newest.confirm, answer: () => undefined };
-
 /** A cluster whose data is a list of logins. A restore loads the list of the last backup. */
 export class LoginCluster extends FailingAccount {
   logins: readonly ApplicationLogin[] = [];
@@ -87,13 +85,13 @@ export class LoginCluster extends FailingAccount {
     this.#tick();
     await manageAccess(
       this.session,
-      { does: 'issue', wanted: { name, prefix, days: 1 }, folder: undefined },
-      dialog,
+      { does: 'issue', wanted: { name, prefix, days: 1 }, folder: undefined, delivery: 'result' },
+      newest.confirm,
     );
   }
 
   async end(name: string): Promise<void> {
-    await manageAccess(this.session, { does: 'end', name }, dialog);
+    await manageAccess(this.session, { does: 'end', name }, newest.confirm);
   }
 
   /** Issues a login as an older Moult did, which kept no journal. */

@@ -21,14 +21,7 @@ export function positions({ contents }: FailingAccount): readonly (number | unde
 
 /** Runs `backup`. */
 export async function takeBackup({ session }: FailingAccount): Promise<void> {
-  await manageBackups(
-    session,
-    { does: 'take' },
-    {
-      confirm: newest.confirm,
-      answer: () => undefined,
-    },
-  );
+  await manageBackups(session, { does: 'take' }, newest.confirm);
 }
 
 /** A cluster with a backup at position 5, whose members are now at these positions, or have lost their data. */
@@ -48,9 +41,6 @@ export async function createAccount(...now: (number | null)[]): Promise<FailingA
 /** The command that `status` advises. */
 export async function readNext({ session }: FailingAccount): Promise<string | undefined> {
   const said: string[] = [];
-  await printClusterStatus(
-    await readProvisioned({ ...session, say: (line) => void said.push(line) }),
-    () => undefined,
-  );
+  await printClusterStatus(await readProvisioned({ ...session, say: (line) => void said.push(line) }));
   return said.find((line) => line.startsWith('next: '))?.replace('next: npx infra-v1 ', '');
 }

@@ -10,13 +10,14 @@ import {
   type RolloutOptions,
   type NextStep,
   type RenewalMode,
-} from '../cluster/api.js';
-import { type ClusterCommands, createClusterCommands } from '../cluster/defined-cluster.js';
+} from '../commands/api.js';
+import { type ClusterCommands, createClusterCommands } from '../commands/cluster.js';
 import type { CheckOptions } from '../config/define-cluster.js';
 import type { DefinedCluster } from '../defined/context.js';
 import { type Deployed, releaseName } from '../defined/deployment-record.js';
 import { definedHints } from '../defined/hints.js';
 import type { ResolvedCluster } from '../definition/resolved.js';
+import { locateByDefinition } from '../locate/by-definition.js';
 import { type Frontend, processFrontend } from '../program/frontend.js';
 import { onAbort } from '../program/interrupts.js';
 import * as sessions from '../provisioned/session/open-session.js';
@@ -184,13 +185,13 @@ export class SimulatedOperator {
 
   #open(lines: string[]): ClusterCommands {
     const { cloud, lifetime } = this.account.session;
+    const throwaway = { cloud, lifetime, auth: { kind: 'agent', socket: '/nowhere' } } as const;
     return createClusterCommands({
       name: 'consul',
       environment: 'prod',
-      load: (_, words) => Promise.resolve(this.#load(words)),
+      locate: (_, words) => Promise.resolve(locateByDefinition(this.#load(words), throwaway)),
       openFrontend: () => this.#openFrontend(lines),
       confirm: (question) => this.#confirm(question),
-      throwaway: { cloud, lifetime, auth: { kind: 'agent', socket: '/nowhere' } },
     });
   }
 
@@ -243,6 +244,6 @@ export class SimulatedOperator {
 
 function formatStep(step: NextStep | null): string | null {
   if (step === null) return null;
-  const args = step.args.filter((one) => !one.startsWith('--because') && one !== '…');
+  const args = step.args.filter((one) => !/^(--because|--no-writes$|…$)/.test(one));
   return step.command === null ? step.text : [step.command, ...args].join(' ');
 }

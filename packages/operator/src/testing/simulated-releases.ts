@@ -1,11 +1,10 @@
 import { done } from '@moult/rolling-upgrade';
 import type { RunEvent, StrategyName } from '@moult/rolling-upgrade/internal';
 import { Scenario, recreateVolumes } from '@moult/rolling-upgrade/simulator';
-import { CommandFailed, type ExitCode, type Finalization, requireCapability } from '@moult/service';
+import { CommandFailed, type Finalization, requireCapability } from '@moult/service';
 import { vi } from 'vitest';
-import { readReleaseStatus } from '../cluster/release-status.js';
 import { create } from '../provisioned/commands/create.js';
-import { plan, rollback, upgrade } from '../provisioned/commands/operate.js';
+import { rollback, upgrade } from '../provisioned/commands/operate.js';
 import { replace } from '../provisioned/commands/replace.js';
 import type { DesiredDeployment } from '../provisioned/release/desired-deployment.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
@@ -16,17 +15,20 @@ import * as secrets from '../provisioned/stack/ensure-secrets.js';
 import { commandHints } from '../render/command-hints.js';
 import { controlRun } from '../rollout/control-run.js';
 import { finalizeCluster } from '../rollout/finalize.js';
+import { planCluster } from '../rollout/plan.js';
 import { stateKey, terraformState } from './recorded-session.js';
+import { readReleaseStatus } from './release-status.js';
 import { SimulatedAccount, simulatedSettings } from './simulated-account.js';
+import { toExitCode } from './to-exit-code.js';
 
 const yes = (): Promise<boolean> => Promise.resolve(true);
 const ignore = (): void => undefined;
 
-const commands: Readonly<Record<string, (session: ClusterSession, args: string[]) => Promise<ExitCode>>> = {
+const commands: Readonly<Record<string, (session: ClusterSession, args: string[]) => Promise<unknown>>> = {
   create: (session) => create(session),
   upgrade: (session) => upgrade(session),
-  plan: (session) => plan(session, ignore),
-  status: (session) => readReleaseStatus(session, ignore),
+  plan: async (session) => planCluster(await readProvisioned(session)),
+  status: (session) => readReleaseStatus(session),
   rollback: (session) => rollback(session, yes),
   replace: (session, args) =>
     replace(
@@ -108,7 +110,7 @@ export class SimulatedReleases {
           this.onStep(event.entry.fact.step);
       },
     };
-    await Promise.race([command(session, args), endless]).catch((error: unknown) => {
+    await Promise.race([toExitCode(session, command(session, args)), endless]).catch((error: unknown) => {
       if (!(error instanceof CommandFailed)) throw error;
       said.push(...error.sentences, ...(error.next === undefined ? [] : [`next: ${error.next}`]));
     });

@@ -1,7 +1,7 @@
 import { done, type MemberAnswer, type ServiceDriver } from '@moult/rolling-upgrade';
 import type { Outcome, ObservedService } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection, ExitCode, ServiceDefinition } from '@moult/service';
-import type { SwitchoverResult } from '../cluster/api.js';
+import type { SwitchoverResult } from '../commands/api.js';
 import type { OperationScope } from '../operations/with-operation.js';
 import { onAbort } from '../program/interrupts.js';
 import { assignCommand } from '../provisioned/session/admit-session.js';
@@ -9,6 +9,7 @@ import { runnerOf } from '../provisioned/session/cluster-session.js';
 import type { Confirm } from '../rollout/confirm-write-loss.js';
 import { switchOver } from '../switchover/switch-over.js';
 import { recordedSession } from './recorded-session.js';
+import { toExitCode } from './to-exit-code.js';
 
 const nodes = ['kv-1', 'kv-2', 'kv-3'];
 
@@ -73,7 +74,10 @@ export class SwitchingCluster {
       clock: { now: () => this.now, sleep },
       observe: () => Promise.resolve(buildObservedService(this.leader, this.faults)),
     };
-    return switchOver(cluster, { node, confirm, answer: (result) => void (this.result = result) });
+    return toExitCode(
+      runner,
+      switchOver(cluster, { node, confirm }).then((result) => (this.result = result)),
+    );
   }
 
   #buildService(): ServiceDefinition {

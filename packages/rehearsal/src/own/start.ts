@@ -10,7 +10,7 @@ import {
   readRunningSource,
   sources,
 } from '@moult/operator/internal';
-import { processFrontend, withProvisioned } from '@moult/operator/internal/cluster';
+import { locateByDefinition, processFrontend, withProvisioned } from '@moult/operator/internal/cluster';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { exportRevision, findRevision, hasFile, type Revision } from './revision.js';
@@ -104,11 +104,9 @@ function readEnvironment<Value>(
   // Supplies a placeholder key pair name: a session requires one, but reading the state opens no SSH connection.
   const environment = { [sources.keyPair.variable]: 'unused', ...cluster.invocation.environment };
   const reader = { ...cluster, invocation: { ...cluster.invocation, environment } };
-  return withProvisioned(
-    { name: 'rehearse', cluster: reader, frontend: processFrontend() },
-    'recorded',
-    read,
-  );
+  const located = locateByDefinition(reader);
+  if (located.kind !== 'provisioned') throw new Error(`${cluster.definition.name} is adopted.`);
+  return withProvisioned(located, { frontend: processFrontend() }, read);
 }
 
 function invalidInput(sentence: string): CommandFailed {

@@ -112,7 +112,6 @@ async function runPreflight(
 ): Promise<readonly Finding[]> {
   const service = request.own?.service ?? (await loadRehearsal(request.service, request));
   const scenario = requireScenario(request.scenario);
-  let found: readonly Finding[] = [];
   const parts = {
     config: { ...configOf(request, scenario, request.own?.service), ...bucket },
     // A derived starting image has the target's base image, so the first release's own base need not exist.
@@ -123,6 +122,5 @@ async function runPreflight(
     say: () => undefined,
     hints: hintsOf(request, service, 'create'),
   };
-  await preflight(parts, (findings) => (found = findings));
-  return found;
+  return preflight(parts);
 }

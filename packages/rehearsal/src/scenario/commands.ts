@@ -9,6 +9,7 @@ import {
 import type { ClusterCommands } from '@moult/operator/internal/cluster';
 import type { ExitCode } from '@moult/service';
 import type { RehearsedService } from '../rehearsed-service.js';
+import { runOnRelease } from './command-end.js';
 import { type DerivedDefinition, runOnDerived } from './derived-cluster.js';
 
 /** `apply` plans for itself, and its confirmation prompt is answered with yes. */
@@ -36,7 +37,7 @@ export interface RehearsedCommands {
 
 /** Chooses the commands that create a rehearsal's cluster from an image. */
 export function chooseCreation({ own, from }: RehearsedService, imageId: string): CreationCommands {
-  if (own === undefined) return { create };
+  if (own === undefined) return { create: (session) => runOnRelease(session, create) };
   const start = deriveStart(own, from, imageId);
   return {
     create: (session) => runOnDerived(start, session, applyDefinition),
@@ -52,7 +53,11 @@ export function chooseCommands(
   images: Readonly<Record<'from' | 'to', { readonly id: string }>>,
 ): RehearsedCommands {
   const { own } = service;
-  if (own === undefined) return { upgrade: upgradeWithBackup, rollback };
+  if (own === undefined)
+    return {
+      upgrade: (session) => runOnRelease(session, upgradeWithBackup),
+      rollback: (session) => runOnRelease(session, rollback),
+    };
   const start = deriveStart(own, service.from, images.from.id);
   const definition = to === service.neverHealthy ? own.neverHealthy : own.to;
   const target =

@@ -6,6 +6,7 @@ import { ClusterError } from '@moult/operator/internal/api';
 import {
   type ClusterCommands,
   createClusterCommands,
+  locateByDefinition,
   processFrontend,
 } from '@moult/operator/internal/cluster';
 import type { ExitCode } from '@moult/service';
@@ -87,10 +88,18 @@ export async function runOnDerived(
   work: (cluster: ClusterCommands) => Promise<unknown>,
 ): Promise<ExitCode> {
   const { config, cloud, lifetime, interrupts, say, onEvent = () => undefined, onApplied } = session;
+  const { onTerraformCall } = session;
+  const throwaway = {
+    auth: await session.login(),
+    cloud,
+    lifetime,
+    onTerraformCall,
+    ...(onApplied && { onApplied }),
+  };
   const cluster = createClusterCommands({
     name: derived.definition.name,
     environment: config.environment,
-    load: () => deriveCluster(derived, session),
+    locate: async () => locateByDefinition(await deriveCluster(derived, session), throwaway),
     // The rehearsal owns the interrupts, so a command must not dispose of them.
     openFrontend: () => ({
       ...processFrontend(),
@@ -99,13 +108,6 @@ export async function runOnDerived(
       openInterrupts: () => ({ ...interrupts, [Symbol.dispose]: () => undefined }),
     }),
     confirm: () => Promise.resolve(true),
-    throwaway: {
-      auth: await session.login(),
-      cloud,
-      lifetime,
-      onTerraformCall: session.onTerraformCall,
-      ...(onApplied && { onApplied }),
-    },
   });
   try {
     await work(cluster);

@@ -14,11 +14,7 @@ export function issueSharedAccess(session: ClusterSession): Promise<ClientCreden
 async function issueFiles(session: ClusterSession, prefix: string | null): Promise<ClientCredentials> {
   // The application's name includes the random environment name, because a restored backup may already contain any fixed name.
   const wanted = { name: `rehearsal-${session.config.environment}`, prefix, days: 1 };
-  let issued: unknown;
-  await manageAccess(
-    session,
-    { does: 'issue', wanted, folder: undefined },
-    { confirm: () => Promise.resolve(true), answer: (data) => (issued = data) },
-  );
+  const request = { does: 'issue', wanted, folder: undefined, delivery: 'result' } as const;
+  const issued = await manageAccess(session, request, () => Promise.resolve(true));
   return (issued as { readonly files: ClientCredentials }).files;
 }

@@ -10,7 +10,7 @@ function target(
 
 const [scripts, scriptTests] = ['images/postgres/cluster/archive/archive', 'images/postgres/src/archive'];
 const [backup, probe] = ['packages/operator/src/backup', 'packages/postgres-probe/src'];
-const [cluster, engine] = ['packages/operator/src/cluster', 'packages/rolling-upgrade/src/plan'];
+const [cluster, engine] = ['packages/operator/src/commands/status', 'packages/rolling-upgrade/src/plan'];
 const schedule = target(`${scripts}-schedule.sh`, scriptTests);
 const replay = target(`${scripts}-recovery.sh`, scriptTests);
 const wal = target(`${scripts}-wal`, `${scriptTests}-wal`);

@@ -45,7 +45,7 @@ export const clusterNameInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'a command refuses the name of another built-in service',
-        file: operator.withSession,
+        file: operator.byRelease,
         find: 'refuseReservedName(config, invocation);',
         put: '',
         test: [operator.clusterNamesTest, 'another built-in service'],

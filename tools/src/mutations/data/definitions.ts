@@ -109,9 +109,9 @@ export const definitionInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'a command for provisioned clusters refuses an adopted one',
-        file: 'packages/operator/src/cluster/open-command.ts',
-        find: 'if (adopted !== null) {',
-        put: 'if (false) {',
+        file: 'packages/operator/src/commands/execute.ts',
+        find: 'throw createAdoptedRefusal(command, located);',
+        put: 'return Promise.resolve(undefined as never);',
         test: [`${program}.test.ts`, 'an adopted cluster is never destroyed'],
       },
     ],

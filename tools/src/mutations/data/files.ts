@@ -29,7 +29,7 @@ export const operator = inFolder('packages/operator/src', {
   clusterOwner: 'provisioned/session/cluster-owner.ts',
   config: 'config/config.ts',
   refuseNameClash: 'provisioned/stack/refuse-name-clash.ts',
-  withSession: 'provisioned/session/with-session.ts',
+  byRelease: 'locate/by-release.ts',
   clusterResources: 'provisioned/commands/cluster-resources.ts',
   confirmWriteLoss: 'rollout/confirm-write-loss.ts',
   confirmWriteLossTest: 'rollout/confirm-write-loss.test.ts',

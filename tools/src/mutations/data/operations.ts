@@ -1,8 +1,8 @@
 import type { DataInvariant } from '../mutation.js';
 
 const operator = 'packages/operator/src';
-const admission = `${operator}/cluster/admission.test.ts`;
-const collisions = `${operator}/cluster/collisions.test.ts`;
+const admission = `${operator}/commands/admission.test.ts`;
+const collisions = `${operator}/commands/collisions.test.ts`;
 const settings = `${operator}/defined/settings-change.test.ts`;
 const published = `${operator}/provisioned/rollout/publish-resize.test.ts`;
 const postgres = 'packages/postgres-probe/src/service';

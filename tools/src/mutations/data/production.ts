@@ -16,10 +16,10 @@ function target(
   });
 }
 
-const limit = target('cluster/monitoring', 'cluster/monitoring');
-const archive = target('cluster/monitoring', 'cluster/archive-status');
-const status = target('cluster/read-commands', 'cluster/monitoring');
-const releaseStatus = target('cluster/release-status', 'cluster/monitoring');
+const limit = target('commands/status/monitoring', 'commands/status/monitoring');
+const archive = target('commands/status/monitoring', 'commands/status/archive-status');
+const status = target('commands/status/run', 'commands/status/monitoring');
+const releaseStatus = target('commands/status/run', 'commands/status/monitoring');
 const [creationFile, upgradeFile] = ['provisioned/stack/refuse-unsafe-creation', 'rollout/damaging-version'];
 const creation = target(creationFile, creationFile);
 const stack = target('provisioned/rollout/apply-stack', creationFile);
@@ -39,7 +39,7 @@ export const productionInvariants: readonly DataInvariant[] = [
       archive('a failing archive is no backup', 'archive?.problems.length === 0', 'archive', 'an old backup'),
     ],
     callSites: [
-      status('status applies the limit', 'chooseBackupLimit(command.cluster)', 'undefined', 'first backup'),
+      status('status applies the limit', 'chooseBackupLimit(definition)', 'undefined', 'first backup'),
       releaseStatus("a release's status applies it", 'limit === undefined', 'true', 'ready-made release'),
     ],
   },

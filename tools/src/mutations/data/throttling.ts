@@ -1,7 +1,7 @@
 import type { DataInvariant } from '../mutation.js';
 import { operator } from './files.js';
 
-const tests = 'packages/operator/src/cluster/throttling.test.ts';
+const tests = 'packages/operator/src/commands/throttling.test.ts';
 
 /** Invariants for AWS calls outside the engine that are throttled or fail. */
 export const throttlingInvariants: readonly DataInvariant[] = [

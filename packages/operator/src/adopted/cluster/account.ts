@@ -69,18 +69,18 @@ export interface AccountInvocation {
   readonly environment: NodeJS.ProcessEnv;
   readonly services: readonly ServiceEntry[];
   /** `to-last`: the command makes changes for minutes, so its credentials must not expire midway. */
-  readonly credentials?: 'to-last';
+  readonly credentials?: 'to-last' | undefined;
   /** `unsaid`: Ctrl-C is the normal way to end the command, so it prints no notice. */
-  readonly interrupts?: 'unsaid';
+  readonly interrupts?: 'unsaid' | undefined;
   /** The caller of the command. Default: this process. */
   readonly frontend?: Frontend;
 }
 
 /** Reads the configuration, creates the AWS clients, runs `work` with them, and closes them. */
-export async function withAccount<Code extends number>(
+export async function withAccount<Value>(
   invocation: AccountInvocation,
-  work: (account: Account) => Promise<Code>,
-): Promise<Code> {
+  work: (account: Account) => Promise<Value>,
+): Promise<Value> {
   const environment = commandEnvironment(invocation.environment);
   const { options, hints, services } = invocation;
   // Placeholders for settings that only provisioned clusters need.

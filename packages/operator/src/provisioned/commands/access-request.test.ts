@@ -6,11 +6,13 @@ test('by default, an application gets the key prefix of its name for 90 days', (
     does: 'issue',
     wanted: { name: 'billing', prefix: null, days: 90 },
     folder: undefined,
+    delivery: 'folder',
   });
-  expect(accessRequest(['issue', 'billing'], { prefix: '/b/', days: '7', out: 'there' })).toEqual({
+  expect(accessRequest(['issue', 'billing'], { prefix: '/b/', days: 7, out: 'there' })).toEqual({
     does: 'issue',
     wanted: { name: 'billing', prefix: '/b/', days: 7, daysSaid: true },
     folder: 'there',
+    delivery: 'folder',
   });
   expect(accessRequest(['list'], {})).toEqual({ does: 'list' });
   expect(accessRequest(['end', 'billing'], {})).toEqual({ does: 'end', name: 'billing' });
@@ -25,8 +27,8 @@ test.each([
   [['list', 'billing'], {}, 'access list does not take billing.'],
   [['issue', 'Billing'], {}, 'Billing: must be 1 to 40 lower-case letters'],
   [['issue', 'billing'], { prefix: '' }, '--prefix: must not be empty'],
-  [['issue', 'billing'], { days: '0' }, invalidDays],
-  [['issue', 'billing'], { days: 'soon' }, invalidDays],
+  [['issue', 'billing'], { days: 0 }, invalidDays],
+  [['issue', 'billing'], { days: Number.NaN }, invalidDays],
 ])('%j with %j is refused with the cause', (words, options, says) => {
   expect(() => accessRequest(words, options)).toThrow(says);
 });

@@ -1,6 +1,7 @@
-import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type AccessWanted } from '@moult/service';
-import { readTextFile } from '../../program/read-text-file.js';
+
+/** Whether issued credentials are written to files in a new folder, or returned. */
+type Delivery = 'folder' | 'result';
 
 /** A parsed `access` request. */
 export type AccessRequest =
@@ -11,28 +12,24 @@ export type AccessRequest =
       readonly wanted: AccessWanted;
       /** The folder to create for the credential files. If undefined, it is named after the application. */
       readonly folder: string | undefined;
+      readonly delivery: Delivery;
     };
 
 /** The raw options of `access`. */
 export interface AccessOptions {
-  readonly prefix?: string;
-  /** The content of the file that `--policy` names. */
+  readonly prefix?: string | undefined;
+  /** The text of the application's own rules. */
   readonly policy?: string | undefined;
-  readonly days?: string;
-  readonly out?: string;
+  readonly days?: number | undefined;
+  /** The folder for the credential files. */
+  readonly out?: string | undefined;
+  /** Default: `folder`. */
+  readonly delivery?: Delivery;
 }
 
 /** The default lifetime of application credentials. It is short, because not every service can revoke certificates. */
 const defaultDays = 90;
 const mostDays = 365;
-
-/** Reads the file of `--policy`, if there is one. Throws {@link CommandFailed} (1) if it is unreadable. */
-export async function readPolicyFile(path: string | undefined): Promise<string | undefined> {
-  if (path === undefined) return undefined;
-  return readTextFile(path, 1).catch((error: unknown) => {
-    throw CommandFailed.of('invalid-input', 1, `--policy: ${errorMessage(error)}`);
-  });
-}
 
 /** Parses the arguments of `access`. Throws {@link CommandFailed} (1) if they are invalid. Pure. */
 export function accessRequest(words: readonly string[], options: AccessOptions): AccessRequest {
@@ -43,14 +40,9 @@ export function accessRequest(words: readonly string[], options: AccessOptions):
       refuseMore(does, names);
       return { does };
     case 'end':
-      return createEndRequest(nameIn(does, names));
+      return { does, name: requireName(nameIn(does, names)) };
     case 'issue':
-      return createIssueRequest(nameIn(does, names), {
-        prefix: options.prefix,
-        policy: options.policy,
-        days: options.days === undefined ? undefined : Number(options.days),
-        folder: options.out,
-      });
+      return createIssueRequest(nameIn(does, names), options);
     default:
       throw CommandFailed.of(
         'invalid-input',
@@ -65,18 +57,9 @@ function refuseMore(does: string, more: readonly string[]): void {
     throw CommandFailed.of('invalid-input', 1, `access ${does} does not take ${more.join(' ')}.`);
 }
 
-/** The options of a request for credentials. */
-interface IssueOptions {
-  readonly prefix?: string | undefined;
-  readonly policy?: string | undefined;
-  readonly days?: number | undefined;
-  readonly folder?: string | undefined;
-}
-
-/** Validates a request for an application's credentials. Throws {@link CommandFailed} (1) if it is invalid. Pure. */
-export function createIssueRequest(
+function createIssueRequest(
   name: string,
-  { prefix, policy, days, folder }: IssueOptions,
+  { prefix, policy, days, out: folder, delivery = 'folder' }: AccessOptions,
 ): AccessRequest {
   const wanted = {
     name: requireName(name),
@@ -97,12 +80,12 @@ export function createIssueRequest(
       1,
       '--prefix: must not be empty, because it would match every key.',
     );
-  return { does: 'issue', wanted: days === undefined ? wanted : { ...wanted, daysSaid: true }, folder };
-}
-
-/** Validates a request to revoke an application's access. Throws {@link CommandFailed} (1) if it is invalid. Pure. */
-export function createEndRequest(name: string): AccessRequest {
-  return { does: 'end', name: requireName(name) };
+  return {
+    does: 'issue',
+    wanted: days === undefined ? wanted : { ...wanted, daysSaid: true },
+    folder,
+    delivery,
+  };
 }
 
 function nameIn(does: string, [name, ...more]: readonly string[]): string {

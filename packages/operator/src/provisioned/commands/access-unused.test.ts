@@ -1,7 +1,7 @@
 import { consul } from '@moult/consul-probe/service';
 import { type AccessGrant, requireCapability } from '@moult/service';
 import { expect, test, vi } from 'vitest';
-import { readMonitoring } from '../../cluster/monitoring.js';
+import { readMonitoring } from '../../commands/status/monitoring.js';
 import { BackupAccount } from '../../testing/backup-account.js';
 import { description } from '../../testing/test-session.js';
 import { openObservedCluster } from '../rollout/open-run.js';
@@ -44,6 +44,6 @@ test.each([
   [[{ name: 'shop', may: 'write', ends: null }], true],
 ])('a password rotation advises access issue only if it was used: %j', async (grants, isAdvised) => {
   const { session, said } = createCluster(grants);
-  expect(await renewCertificates(session, 'passwords')).toBe(0);
+  await renewCertificates(session, 'passwords');
   expect(said.join('\n').includes('access issue')).toBe(isAdvised);
 });

@@ -55,14 +55,14 @@ function sessionWith(service: ApplicationAccess): {
 }
 
 const request = (name: string, folder: string) =>
-  ({ does: 'issue', wanted: { name, prefix: null, days: 90 }, folder }) as const;
+  ({ does: 'issue', wanted: { name, prefix: null, days: 90 }, folder, delivery: 'folder' }) as const;
 
-const yes = { confirm: () => Promise.resolve(true), answer: undefined };
+const yes = () => Promise.resolve(true);
 
 test('issued credentials are written to a new folder that only its owner can open', async () => {
   const { session, said } = sessionWith(given(true).access);
   const folder = join(session.folder, 'billing');
-  expect(await manageAccess(session, request('billing', folder), yes)).toBe(0);
+  await manageAccess(session, request('billing', folder), yes);
   expect((await stat(folder)).mode & 0o777).toBe(0o700);
   expect((await stat(join(folder, 'key.pem'))).mode & 0o777).toBe(0o600);
   expect(await readFile(join(folder, 'key.pem'), 'utf8')).toBe('key');
@@ -78,7 +78,7 @@ test('the folder ignores itself before any credentials exist', async () => {
   };
   const { session } = sessionWith({ ...service, issue });
   const folder = join(session.folder, 'billing');
-  expect(await manageAccess(session, request('billing', folder), yes)).toBe(0);
+  await manageAccess(session, request('billing', folder), yes);
 });
 
 test('an existing folder is refused, and a refused request leaves no folder', async () => {
@@ -107,15 +107,13 @@ test('without authentication, issuing credentials needs confirmation that the ap
     return Promise.resolve(false);
   };
   const folder = join(session.folder, 'billing');
-  expect(await manageAccess(session, request('billing', folder), { ...yes, confirm: no })).toBe(1);
+  await expect(manageAccess(session, request('billing', folder), no)).rejects.toMatchObject({
+    kind: 'declined',
+  });
   expect(asked).toEqual([expect.stringContaining('billing may read and write everything')]);
   expect(names).toEqual([]);
-  const answers: unknown[] = [];
-  await manageAccess(session, request('billing', folder), {
-    ...yes,
-    answer: (data) => void answers.push(data),
-  });
-  expect(answers).toMatchObject([{ name: 'billing', may: 'read and write everything', ends }]);
+  const issued = await manageAccess(session, { ...request('billing', folder), delivery: 'result' }, yes);
+  expect(issued).toMatchObject({ name: 'billing', may: 'read and write everything', ends });
   expect(said.join('\n')).not.toContain('keys that begin with');
 });
 
@@ -162,7 +160,7 @@ test('the steps that remain after a revocation are printed with their commands',
       }),
   };
   const { session, said } = sessionWith(service);
-  expect(await manageAccess(session, { does: 'end', name: 'orders' }, yes)).toBe(0);
+  await manageAccess(session, { does: 'end', name: 'orders' }, yes);
   expect(said).toEqual([
     'The machine of orders has a key yet.',
     'Renew it: npx infra-v1 renew-certificates --rpc-tls',

@@ -1,7 +1,6 @@
 import {
   requireCapability,
   CommandFailed,
-  type ExitCode,
   type AccessGrant,
   type AccessIssued,
   type AccessRefused,
@@ -9,8 +8,9 @@ import {
   type ApplicationAccess,
 } from '@moult/service';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import type { Confirm } from '../../rollout/confirm-write-loss.js';
 import { isLost, readLostGrant, recordEnd, recordLoginEvent } from '../logins/login-journal.js';
-import { reportDeclined } from '../../program/outcome.js';
+import { createDecline } from '../../program/outcome.js';
 import { type ClusterSession, clusterId, secretsOf } from '../session/cluster-session.js';
 import { columnLines } from '../../render/column-lines.js';
 import { cautionLine } from '../../render/plan-lines.js';
@@ -24,12 +24,11 @@ import { isDefined } from '../release/desired-deployment.js';
 import { admitSession } from '../session/admit-session.js';
 import { withClusterLease } from '../stack/with-cluster-lease.js';
 
-/** The confirmation prompt and the output of `access`. */
-export interface AccessDialog {
-  readonly confirm: (question: string) => Promise<boolean>;
-  /** Receives the result for `--json`. If undefined, issued credentials are written to files instead. */
-  readonly answer: ((data: unknown) => void) | undefined;
-}
+/** New credentials, as the contents of their files. */
+export type IssuedCredentials = AccessIssued['grant'] & Pick<AccessIssued, 'addresses' | 'files'>;
+
+/** The result of `access`: the credentials of `issue` unless they were written to files, or the grants of `list`. */
+export type AccessResult = IssuedCredentials | readonly AccessIssued['grant'][] | undefined;
 
 /** The session, the service's operations for application credentials, and the context that they take. */
 interface At {
@@ -42,10 +41,10 @@ interface At {
 export async function manageAccess(
   session: ClusterSession,
   request: AccessRequest,
-  talk: AccessDialog,
-): Promise<ExitCode> {
+  confirm: Confirm,
+): Promise<AccessResult> {
   const given = requireCapability(session.release.service, 'access');
-  if (request.does === 'list') return list(session, given, talk);
+  if (request.does === 'list') return list(session, given);
   if (request.does === 'issue' && request.wanted.policy !== undefined && given.takesPolicy !== true)
     throw CommandFailed.of(
       'not-supported',
@@ -55,15 +54,15 @@ export async function manageAccess(
   return change(
     await admitSession(session, request.does === 'enable' ? 'enable-access' : 'grant-access'),
     request,
-    talk,
+    confirm,
   );
 }
 
 async function change(
   session: ClusterSession,
   request: AccessRequest,
-  talk: AccessDialog,
-): Promise<ExitCode> {
+  confirm: Confirm,
+): Promise<AccessResult> {
   const given = requireCapability(session.release.service, 'access');
   const { situation, stack } = await readProvisioned(session);
   if (stack === null || situation.kind === 'no-machines') {
@@ -72,19 +71,20 @@ async function change(
   }
   await using opened = await openObservedCluster(session, stack);
   const at = { session, given, place: accessContext(secretsOf(session), stack, opened.reach, session.now()) };
-  if (request.does === 'issue') return await issue(at, request, talk);
-  return await (request.does === 'end' ? end(at, request.name) : enable(at, talk));
+  if (request.does === 'issue') return await issue(at, request, confirm);
+  await (request.does === 'end' ? end(at, request.name) : enable(at, confirm));
+  return undefined;
 }
 
 async function issue(
   { session, given, place }: At,
-  { wanted, folder }: Extract<AccessRequest, { readonly does: 'issue' }>,
-  { confirm, answer }: AccessDialog,
-): Promise<ExitCode> {
+  { wanted, folder, delivery }: Extract<AccessRequest, { readonly does: 'issue' }>,
+  confirm: Confirm,
+): Promise<IssuedCredentials | undefined> {
   const { environment, cluster } = clusterId(session);
   const isAsked = await given.isAsked(place);
   const open = `${cluster} of ${environment} does not require authentication: ${wanted.name} may read and write everything.`;
-  if (!isAsked && !(await confirm(`${open} Issue it?`))) return reportDeclined(session);
+  if (!isAsked && !(await confirm(`${open} Issue it?`))) throw createDecline();
   // The prompt may have been open for long. Issuing takes no lease, so that applications get credentials during a run.
   if (!isAsked) await admitSession(session, 'grant-access');
   const give = async (): Promise<AccessIssued> => {
@@ -111,18 +111,18 @@ async function issue(
       );
     return issued;
   };
-  if (answer === undefined) {
+  if (delivery === 'folder') {
     await issueIntoNewFolder(
       folder ?? findFreeFolder(`${environment}-${cluster}-${wanted.name}`),
       give,
       session.say,
     );
-  } else {
-    const { grant, addresses, files } = await give();
-    answer({ ...grant, may: isAsked ? grant.may : 'read and write everything', addresses, files });
+    sayClosed(session, place.description);
+    return undefined;
   }
+  const { grant, addresses, files } = await give();
   sayClosed(session, place.description);
-  return 0;
+  return { ...grant, may: isAsked ? grant.may : 'read and write everything', addresses, files };
 }
 
 /** Warns if the credentials cannot be used yet because the client port is closed. */
@@ -135,34 +135,28 @@ function sayClosed({ release, say, hints }: ClusterSession, description: Cluster
   say(`No application can connect yet, because port ${String(port)} is closed. Open it: ${open}`);
 }
 
-async function list(
-  session: ClusterSession,
-  given: ApplicationAccess,
-  { answer }: AccessDialog,
-): Promise<ExitCode> {
+async function list(session: ClusterSession, given: ApplicationAccess): Promise<AccessResult> {
   const grants = await given.list(secretsOf(session).operators);
-  answer?.(grants);
   if (grants.length === 0) session.say('no credentials have been issued to applications');
   else {
     const rows = grants.map(({ name, may, ends }) => [name, ends?.slice(0, 10) ?? '-', may]);
     for (const line of columnLines([['application', 'expires', 'permissions'], ...rows])) session.say(line);
   }
-  return 0;
+  return grants;
 }
 
-async function end({ session, given, place }: At, name: string): Promise<ExitCode> {
+async function end({ session, given, place }: At, name: string): Promise<void> {
   const recordRevocation = (logins: readonly string[]): Promise<void> => recordEnd(session, name, logins);
   const ended = await given.end({ ...place, recordRevocation }, name);
   if (ended.kind === 'refused') {
     if (!(await isLost(session, name))) throw accessFailure(session, ended);
     await recordRevocation([]);
     session.say(`the data has no login of ${name}, and those in backups stay revoked after a restore`);
-    return 0;
+    return;
   }
   session.say(ended.says ?? `the access of ${name} is revoked`);
   if (ended.but !== undefined) session.say(ended.but);
   saySteps(session, ended.steps);
-  return 0;
 }
 
 /** Prints the steps that the operator still has to take, each with its command. */
@@ -171,19 +165,18 @@ function saySteps({ say, hints }: ClusterSession, steps: readonly AccessStep[] =
     say(next === undefined ? says : `${says}: ${hints.other(next.command, next.args)}`);
 }
 
-async function enable({ session, given, place }: At, { confirm }: AccessDialog): Promise<ExitCode> {
+async function enable({ session, given, place }: At, confirm: Confirm): Promise<void> {
   const { environment, cluster } = clusterId(session);
   if (!(await given.isAsked(place))) {
     const grants = await given.list(place.operators);
     for (const { name, may } of grants) session.say(`with authentication, ${name} may only ${may}`);
     const question = `Every client of ${cluster} in ${environment} will have to authenticate. Continue?`;
-    if (!(await confirm(question))) return reportDeclined(session);
+    if (!(await confirm(question))) throw createDecline();
   }
   const answer = await withClusterLease(session, () => given.enable(place, 'now'));
   if (answer.kind === 'refused') throw accessFailure(session, answer);
   session.say(`${cluster} of ${environment} now requires authentication`);
   saySteps(session, answer.steps);
-  return 0;
 }
 
 /** Lists the issued access. It is empty if the service issues none, or the caller may not read the operator-only secrets. */

@@ -10,7 +10,7 @@ import { fakeTerraform } from '../../testing/fake-terraform.js';
 import { clusterTags, type RecordedSession, recordedSession } from '../../testing/recorded-session.js';
 import { refuseOtherService } from '../session/cluster-owner.js';
 import { selectHintOptions } from '../session/hint-options.js';
-import { withSessionOptions } from '../session/with-session.js';
+import { locateByRelease } from '../../locate/by-release.js';
 import { applyStack } from '../rollout/apply-stack.js';
 import { destroy } from './destroy.js';
 import { storesOf } from '../session/cluster-session.js';
@@ -72,13 +72,12 @@ test('the name of another built-in service is refused', async () => {
   const options = { environment: 'prod', region: 'us-east-1', keyPair: 'operator', cluster: 'etcd' };
   const invocation = {
     release,
-    command: 'policy',
     environment: {},
     options,
     args: [],
     serviceNames: ['etcd'],
   };
-  await expect(withSessionOptions(invocation, () => Promise.resolve(0))).rejects.toMatchObject({
+  await expect(locateByRelease(invocation, { name: 'policy' })).rejects.toMatchObject({
     reasons: ['other-service'],
   });
 });

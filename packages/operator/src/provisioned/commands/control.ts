@@ -1,12 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import type { Fact } from '@moult/rolling-upgrade/internal';
-import type { ExitCode } from '@moult/service';
 import { findBlocker } from '../../operations/admit.js';
 import { observeCurrentRun, journalOf, runUnderWay } from '../../operations/current-run.js';
 import { chooseStep, formatStep } from '../../operations/next-step.js';
 import type { Operation } from '../../operations/operation.js';
 import { readUnfinished } from '../../operations/unfinished.js';
-import { reportOutcome } from '../../program/outcome.js';
+import { CommandStopped } from '../../program/outcome.js';
 import { type ControlRequest, controlRun, recordControl } from '../../rollout/control-run.js';
 import { isOngoing } from '../../rollout/situation.js';
 import { endResize } from '../rollout/end-resize.js';
@@ -28,7 +27,7 @@ export async function control(
   session: ClusterSession,
   request: ControlRequest,
   { format, onResized }: ControlOptions = {},
-): Promise<ExitCode> {
+): Promise<void> {
   const cluster = await readProvisioned(session, { request: { onResized } });
   const { stack, situation, last } = cluster;
   if (request.kind === 'abort' && stack !== null) {
@@ -40,10 +39,12 @@ export async function control(
       const abandoning = await admitSession(session, 'abandon-run');
       await withClusterLease(abandoning, (leased) => abandonRun(leased.session, request));
       if (isResizing) await endResize(abandoning, stack, { onResized });
-      return reportAbandoned(session, blocker);
+      throw describeAbandoned(session, blocker);
     }
-    if (isResizing && !isOngoing(situation))
-      return endResize(await admitSession(session, 'abort'), stack, { onResized }).then(() => 0);
+    if (isResizing && !isOngoing(situation)) {
+      await endResize(await admitSession(session, 'abort'), stack, { onResized });
+      return;
+    }
   }
   if (format !== undefined) await confirmEmptyVolumes(session, cluster, format);
   return controlRun(cluster, request);
@@ -82,9 +83,12 @@ async function abandonRun(session: ClusterSession, request: ControlRequest): Pro
   }
 }
 
-function reportAbandoned(session: ClusterSession, restore: Operation): ExitCode {
+function describeAbandoned(session: ClusterSession, restore: Operation): CommandStopped {
   const step = chooseStep(restore, assignCommand(session, 'read').operations.request, [restore]);
   const lines = ['aborted without starting a member, because a restore is unfinished.'];
-  reportOutcome(session, { lines, reasons: ['aborted'], next: formatStep(step, session.hints) });
-  return 3;
+  return new CommandStopped('needs-operator', {
+    lines,
+    reasons: ['aborted'],
+    next: formatStep(step, session.hints),
+  });
 }

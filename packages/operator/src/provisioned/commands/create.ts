@@ -1,4 +1,3 @@
-import type { ExitCode } from '@moult/service';
 import { decideAction } from '../../rollout/admit-action.js';
 import { checkRollout, planRollout } from '../../rollout/plan-rollout.js';
 import { resumeRun, startRun } from '../../rollout/run-rollout.js';
@@ -25,20 +24,25 @@ export interface Created {
 /** Creates or repairs the cluster: Terraform, secrets, then the instances of all nodes in parallel. It resumes an interrupted creation. */
 export async function create(
   given: ClusterSession,
-  answer: (created: Created) => void = () => undefined,
   cautions: readonly string[] = [],
   stackRequest: StackRequest = {},
-): Promise<ExitCode> {
+): Promise<Created | undefined> {
   const began = performance.now();
   // Checks the SSH key first, so that an unusable one is reported before anything is created.
   await given.login();
-  const untimed = (summary: ClusterSummary): void => answer({ cluster: summary, took: null });
+  let created: Created | undefined;
+  const untimed = (summary: ClusterSummary): void => {
+    created = { cluster: summary, took: null };
+  };
   const read = await readProvisioned(given, { onCreated: untimed, request: stackRequest });
   const action = await decideAction('create', read);
   const { cluster } = action;
   const session = { ...given, operations: cluster.scope };
   sayEmptyCluster(given, action.unfinished);
-  if (action.kind === 'resume') return resumeRun(cluster, action.record);
+  if (action.kind === 'resume') {
+    await resumeRun(cluster, action.record);
+    return created;
+  }
   const request = {
     intent: action.intent,
     last: cluster.last,
@@ -59,7 +63,7 @@ export async function create(
     const { terraformMs, terraformCalls } = applied;
     const took = split.took({ wholeMs: performance.now() - began, terraformMs, terraformCalls });
     session.say(creationTimeLine(took));
-    answer({ cluster: summary, took });
+    created = { cluster: summary, took };
   };
   const target = stackTarget(session, { ...applied, onCreated });
   const planned = await planRollout(target, request);
@@ -67,15 +71,15 @@ export async function create(
     session.say(`nothing to do: ${planned.because.join('; ')}`);
     // Runs the final steps, such as enabling authentication, even with an empty plan, because an earlier command may have been killed
     // before them.
-    untimed(await finishCreation(session, applied.description));
-    return 0;
+    return { cluster: await finishCreation(session, applied.description), took: null };
   }
   const onEvent: ClusterSession['onEvent'] = (event) => {
     split.hear(event);
     session.onEvent?.(event);
   };
-  return startRun(
+  await startRun(
     { ...cluster, runner: { ...cluster.runner, onEvent } },
     { target, planned, last: cluster.last },
   );
+  return created;
 }

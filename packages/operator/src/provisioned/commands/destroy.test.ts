@@ -2,6 +2,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { removeObject } from '@moult/aws/internal';
 import { expect, test } from 'vitest';
+import { toExitCode } from '../../testing/to-exit-code.js';
 import { stateLocation } from '../session/cluster-session.js';
 import type { SavedPlan } from '../terraform/terraform.js';
 import { type AwsAnswers, awsClients } from '../../testing/aws-clients.js';
@@ -81,9 +82,8 @@ test('in an existing VPC, destroy is refused while another resource uses a secur
 });
 
 test('the cluster’s own resources do not block destroy', async () => {
-  const { session, said } = onAws(holding([own, { NetworkInterfaceId: 'eni-5', TagSet: Tags }]));
-  expect(await destroy(session, refused)).toBe(1);
-  expect(said.at(-1)).toBe('reason: declined');
+  const { session } = onAws(holding([own, { NetworkInterfaceId: 'eni-5', TagSet: Tags }]));
+  await expect(destroy(session, refused)).rejects.toMatchObject({ kind: 'declined' });
 });
 
 test.each([
@@ -100,10 +100,13 @@ test.each([
     await removeObject(session.clients.s3, stateLocation(session));
     saveLocalSnapshots(session.folder, ['a1-consul-1.snap'], new Date(0));
     const interrupts = { ...session.interrupts, until: (_: string, work: () => unknown) => work() };
-    await destroy({ ...session, interrupts } as typeof session, {
-      deleteData,
-      confirm: () => Promise.resolve(yes),
-    });
+    await toExitCode(
+      session,
+      destroy({ ...session, interrupts } as typeof session, {
+        deleteData,
+        confirm: () => Promise.resolve(yes),
+      }),
+    );
     expect(said.join('\n')).toContain('a1-consul-1.snap');
     expect(readdirSync(join(session.folder, 'snapshots'))).toHaveLength(left);
   },

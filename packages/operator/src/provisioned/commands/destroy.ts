@@ -9,8 +9,8 @@ import {
   type Resource,
 } from '@moult/aws/internal';
 import type { ClusterDescription, ClusterSpec } from '@moult/cluster-stack/internal';
-import { CommandFailed, type ExitCode } from '@moult/service';
-import { reportDeclined } from '../../program/outcome.js';
+import { CommandFailed } from '@moult/service';
+import { createDecline } from '../../program/outcome.js';
 import {
   describeLocalSnapshot,
   listLocalSnapshots,
@@ -62,7 +62,7 @@ export interface DestroyRequest {
  * Destroys a cluster under its lease: instances first, then Terraform's resources. Data is kept unless `deleteData` is set. All checks run before the
  * first instance is terminated.
  */
-export async function destroy(given: ClusterSession, request: DestroyRequest): Promise<ExitCode> {
+export async function destroy(given: ClusterSession, request: DestroyRequest): Promise<void> {
   const label = clusterLabel(given.config);
   const deleteData = request.deleteData || given.lifetime.kind === 'throwaway';
   const session = await admitDestroy(given, deleteData);
@@ -76,16 +76,15 @@ export async function destroy(given: ClusterSession, request: DestroyRequest): P
   if (going.length === 0 && (!deleteData || copies.length === 0)) {
     await clearRunPointer(session, deleteData);
     session.say(`nothing to destroy: ${label} has no resources to remove`);
-    return 0;
+    return;
   }
   await refuseForeignResources(session, remains.resources);
-  if (!(await request.confirm(`Destroy ${label}?`))) return reportDeclined(session);
+  if (!(await request.confirm(`Destroy ${label}?`))) throw createDecline();
   await session.interrupts.until('before the next resource is removed', () =>
     withClusterLease(session, (leased) => takeDown(leased, deleteData)),
   );
   if (deleteData) await removeLocalSnapshots(copies);
   await sayKept(session, deleteData);
-  return 0;
 }
 
 async function admitDestroy(given: ClusterSession, deleteData: boolean): Promise<ClusterSession> {

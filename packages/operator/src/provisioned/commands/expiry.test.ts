@@ -67,11 +67,7 @@ function httpAccount(): { readonly options: SessionOptions; readonly writes: rea
 
 test('a dry run of the sweep command lists the expired environments and deletes nothing', async () => {
   const { options, writes } = httpAccount();
-  const listed: string[] = [];
-  await sweepAll(options, {
-    dryRun: true,
-    answer: (found) => void listed.push(...found.map(({ environment }) => environment)),
-  });
+  const listed = (await sweepAll(options, { dryRun: true })).map(({ environment }) => environment);
   expect({ listed, writes }).toEqual({ listed: ['expired'], writes: [] });
 });
 

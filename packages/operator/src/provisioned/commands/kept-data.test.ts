@@ -62,13 +62,13 @@ test('destroy corrects the block tag of a volume that it keeps', async () => {
 
 test('destroy keeps volumes and snapshots by default', async () => {
   const { session, writes } = accountWithData(description.cidr);
-  expect(await destroy(fakeTerraform(session).session, keepData)).toBe(0);
+  await destroy(fakeTerraform(session).session, keepData);
   expect(writes.map(({ name }) => name)).toEqual(['DeleteLaunchTemplate']);
 });
 
 test('destroy deletes volumes, snapshots and the Terraform state on request', async () => {
   const { session, store, writes } = accountWithData(description.cidr);
-  expect(await destroy(fakeTerraform(session).session, { ...keepData, deleteData: true })).toBe(0);
+  await destroy(fakeTerraform(session).session, { ...keepData, deleteData: true });
   expect(writes).toContainEqual({ name: 'DeleteVolume', input: { VolumeId: 'vol-0a' } });
   expect(writes).toContainEqual({ name: 'DeleteSnapshot', input: { SnapshotId: 'snap-1' } });
   expect(store.objects.has(stateKey)).toBe(false);

@@ -1,6 +1,4 @@
-import type { ExitCode } from '@moult/service';
 import type { Confirm } from '../../rollout/confirm-write-loss.js';
-import { planCluster } from '../../rollout/plan.js';
 import { rollBackCluster } from '../../rollout/rollback.js';
 import type { RunStatus } from '../../rollout/status.js';
 import { upgradeCluster } from '../../rollout/upgrade.js';
@@ -14,17 +12,8 @@ export interface Status extends RunStatus {
   readonly cluster: ClusterSummary | null;
 }
 
-/** Prints what an upgrade to the session's release would do. Returns 2 if there are changes. */
-export async function plan(
-  session: ClusterSession,
-  answer: (plan: unknown) => void,
-  request?: StackRequest,
-): Promise<ExitCode> {
-  return planCluster(await readProvisioned(session, { request }), answer);
-}
-
 /** Upgrades the cluster to the session's release, or resumes an upgrade. */
-export async function upgrade(session: ClusterSession, request?: StackRequest): Promise<ExitCode> {
+export async function upgrade(session: ClusterSession, request?: StackRequest): Promise<void> {
   // Checks the SSH key first, so that an unusable one is reported before anything is changed.
   await session.login();
   return upgradeCluster(await readProvisioned(session, { request }));
@@ -39,7 +28,7 @@ export async function rollback(
   ask?: Confirm,
   to: 'previous-image' | 'previous-release' = 'previous-image',
   request?: StackRequest,
-): Promise<ExitCode> {
+): Promise<void> {
   await session.login();
   return rollBackCluster(await readProvisioned(session, { rollbackTo: to, request }), ask);
 }

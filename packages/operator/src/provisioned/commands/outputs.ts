@@ -1,4 +1,4 @@
-import { CommandFailed, type ExitCode } from '@moult/service';
+import { CommandFailed } from '@moult/service';
 import {
   clusterLabel,
   secretsOf,
@@ -9,10 +9,7 @@ import { type Outputs, outputLines, readOutputs } from '../rollout/outputs.js';
 import { readPublishedStack } from '../rollout/published-nodes.js';
 
 /** Prints the cluster's outputs for other stacks and applications. Changes nothing. */
-export async function printOutputs(
-  session: ClusterSession,
-  answer: (outputs: Outputs) => void,
-): Promise<ExitCode> {
+export async function printOutputs(session: ClusterSession): Promise<Outputs> {
   const description = (await readCurrentStackState(session))?.description ?? null;
   if (description === null) {
     throw CommandFailed.of(
@@ -28,6 +25,5 @@ export async function printOutputs(
     session.release.service,
   );
   for (const line of outputLines(found, session.hints)) session.say(line);
-  answer(found);
-  return 0;
+  return found;
 }

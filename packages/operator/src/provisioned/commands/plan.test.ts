@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
+import { planCluster } from '../../rollout/plan.js';
 import { account, instances, testSession } from '../../testing/test-session.js';
-import { plan } from './operate.js';
+import { readProvisioned } from '../rollout/provisioned-cluster.js';
 
 // Safety rule: an SSH session that is opened after the command has closed its pool keeps the process from exiting.
 test('members are queried while Terraform plans, and a refused plan waits for both', async () => {
@@ -16,7 +17,7 @@ test('members are queried while Terraform plans, and a refused plan waits for bo
     steps.push('answered');
     throw new Error('nobody gets in');
   };
-  const planned = plan({ ...session, login }, () => undefined);
+  const planned = readProvisioned({ ...session, login }).then(planCluster);
   await expect(planned).rejects.toThrow('Terraform is not started here');
   expect(steps).toEqual(['asked, with 0 configurations written', 'answered']);
 });

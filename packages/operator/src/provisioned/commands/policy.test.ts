@@ -1,7 +1,6 @@
-import type { PolicyDocument } from '@moult/aws/internal';
 import { expect, test } from 'vitest';
 import type { SessionOptions } from '../session/open-session.js';
-import { printPolicy } from './policy.js';
+import { buildProvisionedPolicy } from './policy.js';
 
 /** Runs the command without AWS credentials, and returns the policy and the messages. */
 async function printed(
@@ -9,7 +8,6 @@ async function printed(
   { part, config }: { part?: number; config?: object } = {},
 ): Promise<{ resources: readonly string[]; said: readonly string[] }> {
   const said: string[] = [];
-  const answers: PolicyDocument[] = [];
   const credentials = (): Promise<never> => Promise.reject(new Error('there are none'));
   const parts = {
     config: { environment: 'prod', region: 'eu-central-1', keyPair: 'operator', cloud: 'aws', ...config },
@@ -17,10 +15,9 @@ async function printed(
     cloud: { kind: 'aws', client: { region: 'eu-central-1', credentials }, env: {}, backend: [] },
     say: (line: string) => void said.push(line),
   } as unknown as SessionOptions;
-  const answer = (one: PolicyDocument): void => void answers.push(one);
-  await printPolicy(parts, { answer, part, ...(account === undefined ? {} : { account }) });
+  const { Statement } = await buildProvisionedPolicy(parts, { part, account });
   return {
-    resources: answers.flatMap(({ Statement }) => Statement.flatMap(({ Resource }) => Resource)),
+    resources: Statement.flatMap(({ Resource }) => Resource),
     said,
   };
 }

@@ -12,26 +12,25 @@ import { alarmScope } from '../../checks/runner-checks.js';
 import type { SessionOptions } from '../session/open-session.js';
 import { clusterId } from '../session/cluster-session.js';
 import { networkScope } from '../preflight/network-scope.js';
-import { CommandFailed, type ExitCode } from '@moult/service';
+import { CommandFailed } from '@moult/service';
 import { policyToPrint } from '../../program/policy-parts.js';
 
 /** The options of `policy`. */
 export interface PolicyRequest {
   /** The twelve-digit AWS account id. Default: that of the current credentials, or a wildcard if there are none. */
-  readonly account?: string;
+  readonly account?: string | undefined;
   /** Number of the part to print, from 1. Omit for the whole policy. */
   readonly part?: number | undefined;
-  readonly answer: (policy: PolicyDocument) => void;
 }
 
 /**
- * Prints the least-privilege IAM policy for an operator of the cluster. Needs neither a cluster nor credentials.
+ * Builds the least-privilege IAM policy for an operator of the cluster. Needs neither a cluster nor credentials.
  * @throws {CommandFailed} if the account or the part is invalid, or the whole policy is too large for IAM.
  */
-export async function printPolicy(
+export async function buildProvisionedPolicy(
   parts: Pick<SessionOptions, 'checks' | 'config' | 'release' | 'cloud' | 'say'>,
-  { account: given, part, answer }: PolicyRequest,
-): Promise<ExitCode> {
+  { account: given, part }: PolicyRequest,
+): Promise<PolicyDocument> {
   const { config, release } = parts;
   if (given !== undefined && !/^\d{12}$/.test(given))
     throw CommandFailed.of(
@@ -60,8 +59,7 @@ export async function printPolicy(
     ...alarmScope(parts.checks),
     ...(release.stack === undefined ? {} : { defined: { rolePolicies: release.stack.rolePolicies ?? [] } }),
   });
-  answer(policyToPrint(withTunnel(whole, { via: config.via, partition, account, region }), part));
-  return 0;
+  return policyToPrint(withTunnel(whole, { via: config.via, partition, account, region }), part);
 }
 
 /** The VPC of the configured subnets, or the ARN wildcard `*` if it cannot be read. */

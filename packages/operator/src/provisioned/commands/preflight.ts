@@ -6,7 +6,6 @@ import {
   closeClients,
   findNewestBase,
 } from '@moult/aws/internal';
-import type { ExitCode } from '@moult/service';
 import { chooseImage } from '../session/choose-image.js';
 import { readStackState } from '../session/stack-state.js';
 import { type ClusterSession, stateLocation, clusterId } from '../session/cluster-session.js';
@@ -22,19 +21,15 @@ import { reportOutcome } from '../../program/outcome.js';
 import { runAccountChecks, runCheck } from '../preflight/account-findings.js';
 import { accountCheckOf } from '../rollout/provisioned-cluster.js';
 
-/** Checks that an account is ready for this release, and prints one line per finding. Changes nothing. Returns 4 if a check fails. */
-export async function preflight(
-  parts: SessionOptions,
-  answer: (findings: readonly Finding[]) => void,
-): Promise<ExitCode> {
+/** Checks that an account is ready for this release, and prints one line per finding. Changes nothing. */
+export async function preflight(parts: SessionOptions): Promise<readonly Finding[]> {
   const clients = newClients(parts.cloud.client);
   try {
     const findings = await runPreflightChecks(parts, clients);
     for (const finding of findings) parts.say(findingLine(finding));
-    answer(findings);
-    if (!findings.some(({ state }) => state === 'refused')) return 0;
-    reportOutcome(parts, { lines: [], reasons: ['account-not-ready'] });
-    return 4;
+    if (findings.some(({ state }) => state === 'refused'))
+      reportOutcome(parts, { lines: [], reasons: ['account-not-ready'] });
+    return findings;
   } finally {
     closeClients(clients);
   }

@@ -40,14 +40,12 @@ test('a stage is written only once every node has the previous one, and each get
   const { session } = createSession();
   const story: string[] = [];
   const renewal = renewalOf(story);
-  const code = await rotateInStages(await readSecretsNote(recordsOf(session)), {
+  await rotateInStages(await readSecretsNote(recordsOf(session)), {
     bring: async () => {
       story.push(`every node has edition ${String((await readSecretsNote(recordsOf(session))).edition)}`);
-      return 0;
     },
     write: (note) => writeSecrets(session, { renewal, note, direction: 'forward' }),
   });
-  expect(code).toBe(0);
   expect(story).toEqual([
     'every node has edition 0',
     'none → prepared',
@@ -69,7 +67,8 @@ test('nothing is written unless every node has loaded the stored secrets', async
     return Promise.resolve(note);
   };
   const note = { edition: 1, stage: 'a', writing: null };
-  expect(await rotateInStages(note, { bring: () => Promise.resolve(3), write })).toBe(3);
+  const bring = () => Promise.reject(new Error('halted'));
+  await expect(rotateInStages(note, { bring, write })).rejects.toThrow('halted');
   expect(writes).toBe(0);
 });
 

@@ -1,4 +1,4 @@
-import { CommandFailed, requireCapability, type ExitCode, type Rotation } from '@moult/service';
+import { CommandFailed, requireCapability, type Rotation } from '@moult/service';
 import { type ClusterSession, secretsOf, recordsOf } from '../session/cluster-session.js';
 import { decideAction } from '../../rollout/admit-action.js';
 import { readProvisioned } from '../rollout/provisioned-cluster.js';
@@ -40,16 +40,15 @@ export async function renewCertificates(
   session: ClusterSession,
   what: Renewing,
   deadAgents: readonly string[] = [],
-): Promise<ExitCode> {
+): Promise<void> {
   await session.login();
   if (deadAgents.length > 0) await removeAgents(await admitSession(session, 'rotate'), deadAgents);
   if (what === 'reset-logins') return resetLogins(session);
-  const replaced = what === 'renew' || what === 'applications-ready' ? await replaceExpired(session) : null;
-  if (replaced !== null) return replaced;
+  if ((what === 'renew' || what === 'applications-ready') && (await replaceExpired(session))) return;
   return what === 'passwords' ? renewPasswords(session) : rotate(await admitSession(session, 'rotate'), what);
 }
 
-async function rotate(session: ClusterSession, what: StagedMode): Promise<ExitCode> {
+async function rotate(session: ClusterSession, what: StagedMode): Promise<void> {
   const note = await readSecretsNote(recordsOf(session));
   const renewal = renewalFor(session, note, what);
   const direction = what === 'undo' ? 'back' : 'forward';
@@ -58,20 +57,18 @@ async function rotate(session: ClusterSession, what: StagedMode): Promise<ExitCo
     const planned = await renewal.plan(secretsOf(session).nodes);
     if (planned === null) {
       session.say('nothing to do: members already use TLS for RPC');
-      return 0;
+      return;
     }
     for (const line of planned) session.say(line);
   }
-  const code = await rotateInStages(note, {
+  await rotateInStages(note, {
     bring: () => rollOutSecrets({ ...session, report: 'on' }),
     write: (now) => writeSecrets(session, { renewal, note: now, direction, readyAt }),
   });
-  if (code !== 0) return code;
   session.say(
     `done: ${renewal.done ?? 'every node has loaded the stored secrets, and the old ones are deleted'}`,
   );
   if (direction === 'forward' && renewal.afterwards !== undefined) session.say(renewal.afterwards);
-  return 0;
 }
 
 /** Selects the rotation, and refuses if another one is unfinished. */
@@ -125,29 +122,26 @@ function lacks(what: Renewing): string {
 export async function rotateInStages(
   first: SecretsNote,
   by: {
-    /** Rolls the stored secrets out. Returns 0 if every node has them and the cluster is healthy. */
-    readonly bring: () => Promise<ExitCode>;
+    /** Rolls the stored secrets out. Rejects unless every node has them and the cluster is healthy. */
+    readonly bring: () => Promise<void>;
     readonly write: (note: SecretsNote) => Promise<SecretsNote>;
   },
-): Promise<ExitCode> {
+): Promise<void> {
   let note = first;
   do {
-    const code = await by.bring();
-    if (code !== 0) return code;
+    await by.bring();
     note = await by.write(note);
   } while (!isSettled(note));
-  return 0;
 }
 
 /** Replaces every node that was launched with another edition (version) of the secrets. */
-async function rollOutSecrets(session: ClusterSession): Promise<ExitCode> {
+async function rollOutSecrets(session: ClusterSession): Promise<void> {
   for (;;) {
     const action = await decideAction('rotate', await readProvisioned(session));
     const { cluster } = action;
     if (action.kind === 'roll') return rollOut(cluster, { ...upgradeRequest(cluster), replacesLater: true });
     // Resumes the unfinished run and then plans again, because that run may be older than the secrets and only a fresh plan proves that
     // every node has them.
-    const code = await resumeRun(cluster, action.record);
-    if (code !== 0) return code;
+    await resumeRun(cluster, action.record);
   }
 }

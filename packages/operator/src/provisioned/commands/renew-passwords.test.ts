@@ -34,7 +34,7 @@ test("passwords are rotated under the cluster's lease, and their location is pri
     held.push(`${place.description.cluster}: ${(await readObjectText(lease, 'lease')) ?? ''}`);
     return { kind: 'renewed', users: ['operator', 'root'] };
   });
-  expect(await renewCertificates(session, 'passwords')).toBe(0);
+  await renewCertificates(session, 'passwords');
   expect(held).toEqual([expect.stringMatching(new RegExp(`^${description.cluster}: .*"ada"`))]);
   expect(said[0]).toBe(
     'done: new passwords of operator and root are in use, and stored in SSM below /moult/prod/consul-access/',

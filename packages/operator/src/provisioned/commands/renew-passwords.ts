@@ -1,7 +1,7 @@
 import { parameterFolders } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
-import { CommandFailed, type ExitCode, type PasswordRotation } from '@moult/service';
+import { CommandFailed, type PasswordRotation } from '@moult/service';
 import { isWaitedFor, observeUntilHealthy } from '../../rollout/observe-until-healthy.js';
 import { nodesOf } from '../engine/release-of.js';
 import {
@@ -27,7 +27,7 @@ const observationsAfter = 30;
  * Rotates and stores the passwords of the users that Moult created. Replaces no node. Holds the lease, because a run in progress authenticates with the
  * old passwords. Running it again resumes it.
  */
-export async function renewPasswords(given: ClusterSession): Promise<ExitCode> {
+export async function renewPasswords(given: ClusterSession): Promise<void> {
   const from = await admitSession(given, 'rotate-passwords');
   const { service, name } = from.release;
   const rotation = service.provisioning?.passwords;
@@ -51,7 +51,6 @@ export async function renewPasswords(given: ClusterSession): Promise<ExitCode> {
   const folder = `/moult/${environment}/${parameterFolders(cluster).operators}/`;
   from.say(`done: new passwords of ${users.join(' and ')} are in use, and stored in SSM below ${folder}`);
   from.say('shells opened with connect still have the old password: exit them, and connect again');
-  return 0;
 }
 
 function runUnderLease<Value>(
@@ -71,7 +70,7 @@ export async function requireCluster(session: ClusterSession): Promise<ClusterDe
   throw CommandFailed.of('no-cluster', 1, because, session.hints.other('create'));
 }
 
-async function rotateNodePasswords(from: ClusterSession, rotation: PasswordRotation): Promise<ExitCode> {
+async function rotateNodePasswords(from: ClusterSession, rotation: PasswordRotation): Promise<void> {
   const { say, hints } = from;
   await openSsh(from);
   await runUnderLease(from, (session) => changePasswords(session, rotation));
@@ -97,7 +96,6 @@ async function rotateNodePasswords(from: ClusterSession, rotation: PasswordRotat
     throw CommandFailed.of('member-unhealthy', 3, because, hints.other('status'));
   }
   say('done: the new passwords are in use');
-  return 0;
 }
 
 async function changePasswords(session: ClusterSession, rotation: PasswordRotation): Promise<void> {

@@ -1,11 +1,6 @@
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { dateText, errorMessage, type Observation } from '@moult/rolling-upgrade/internal';
-import {
-  type CertificateSupport,
-  type ClusterConnection,
-  CommandFailed,
-  type ExitCode,
-} from '@moult/service';
+import { type CertificateSupport, type ClusterConnection, CommandFailed } from '@moult/service';
 import { readGrants } from './access.js';
 import { observeUntilHealthy, isWaitedFor } from '../../rollout/observe-until-healthy.js';
 import { nodesOf } from '../engine/release-of.js';
@@ -32,16 +27,15 @@ const scriptMs = 420_000;
 const [observationsBetween, observationsAfter] = [30, 120];
 
 /**
- * Replaces expired certificates, and restarts the members on their instances and data. Running it again resumes it. Returns null if
- * nothing has expired.
+ * Replaces expired certificates, and restarts the members on their instances and data. Running it again resumes it. Returns false if nothing has expired.
  */
-export async function replaceExpired(given: ClusterSession): Promise<ExitCode | null> {
+export async function replaceExpired(given: ClusterSession): Promise<boolean> {
   const { release, say, hints } = given;
   const support = release.service.provisioning?.certificates;
-  if (support === undefined || (await findStep(given)) === null) return null;
+  if (support === undefined || (await findStep(given)) === null) return false;
   const session = await admitSession(given, 'replace-expired');
   const stack = (await readCurrentStackState(session))?.description ?? null;
-  if (stack === null) return null;
+  if (stack === null) return false;
   await openSsh(session);
   const isHealthy = await withClusterLease(session, async (leased) => {
     if ((await findStep(leased.session)) === 'reissue') await reissue(leased.session, stack, support);
@@ -61,7 +55,7 @@ export async function replaceExpired(given: ClusterSession): Promise<ExitCode | 
       hints.other('status'),
     );
   say('done: the expired certificates are replaced');
-  return 0;
+  return true;
 }
 
 async function findStep(session: ClusterSession): Promise<'reissue' | 'restart' | null> {

@@ -1,6 +1,6 @@
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { Observation, Selection } from '@moult/rolling-upgrade/internal';
-import { CommandFailed, type ExitCode, requireCapability } from '@moult/service';
+import { CommandFailed, requireCapability } from '@moult/service';
 import type { Confirm } from '../../rollout/confirm-write-loss.js';
 import type { PlannedRollout, RolloutRequest } from '../../rollout/managed-cluster.js';
 import { decideAction } from '../../rollout/admit-action.js';
@@ -20,7 +20,7 @@ import { holdServiceAddresses } from '../stack/hold-addresses.js';
  * Gives the named nodes a new instance, and changes no other node. One that has lost its data is rebuilt from the others, after
  * confirmation. It resumes an interrupted repair.
  */
-export async function replace(given: ClusterSession, asked: Selection, confirm: Confirm): Promise<ExitCode> {
+export async function replace(given: ClusterSession, asked: Selection, confirm: Confirm): Promise<void> {
   await given.login();
   const read = await readProvisioned(given);
   const action = await decideAction('replace', read);

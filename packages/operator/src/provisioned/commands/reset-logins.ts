@@ -1,6 +1,6 @@
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
-import { CommandFailed, type ExitCode, type LoginSupport, poll } from '@moult/service';
+import { CommandFailed, type LoginSupport, poll } from '@moult/service';
 import { requireCluster } from './renew-passwords.js';
 import { openObservedCluster } from '../rollout/open-run.js';
 import { openSsh } from '../rollout/open-ssh.js';
@@ -14,7 +14,7 @@ import { type TestedLogin, testLogins } from '../rollout/test-logins.js';
 const acceptWait = { everyMs: 2_000, deadlineMs: 120_000 } as const;
 
 /** Makes the members accept the stored passwords and tokens again. It changes no stored secret, so it can be repeated at any time. */
-export async function resetLogins(given: ClusterSession): Promise<ExitCode> {
+export async function resetLogins(given: ClusterSession): Promise<void> {
   const session = await admitSession(given, 'reset-logins');
   const { service, name } = session.release;
   const support = service.provisioning?.logins;
@@ -24,7 +24,6 @@ export async function resetLogins(given: ClusterSession): Promise<ExitCode> {
   await session.interrupts.until('when the logins are reset', () =>
     withClusterLease(session, (leased) => resetRejected(leased, support)),
   );
-  return 0;
 }
 
 async function resetRejected(leased: LeasedSession, support: LoginSupport): Promise<void> {

@@ -12,6 +12,7 @@ import {
 import { type AccountSpec, defaultProfile, synthesiseAccount } from '@moult/cluster-stack/internal';
 import type { CloudAccess } from '../../account/cloud-access.js';
 import { readStackState } from '../session/stack-state.js';
+import { credentialsFailed } from '../../account/credentials-failed.js';
 import { defaultStateBucket } from '../../account/default-state-bucket.js';
 import { verifyBucketOwner } from '../../account/state-bucket.js';
 import type { Interrupts } from '../../program/interrupts.js';
@@ -50,7 +51,9 @@ export async function setUpAccount(parts: SetupParts): Promise<0> {
   if (cloud.notice !== undefined) say(cloud.notice);
   const clients = newClients(cloud.client);
   try {
-    const { account } = await readCallerIdentity(clients.sts);
+    const { account } = await readCallerIdentity(clients.sts).catch((error: unknown) => {
+      throw credentialsFailed(error, cloud);
+    });
     const bucket = parts.stateBucket ?? defaultStateBucket(account, region);
     const exists = (await verifyBucketOwner(clients, { name: bucket, owner: account })) === 'exists';
     const state = exists ? await readStackState(clients.s3, { bucket, key: 'terraform/setup' }) : null;

@@ -1,6 +1,5 @@
 import { dirname, join } from 'node:path';
 import { adoptedEnvironment, listResources, listKeptSnapshots, removeResource } from '@moult/aws/internal';
-import type { ExitCode } from '@moult/service';
 import { type SessionOptions, openAccountSession } from '../session/open-session.js';
 import { findClusterRoles, unplacedLines } from '../stack/cluster-roles.js';
 import { type RemovalTarget, removeEnvironment } from './remove-environment.js';
@@ -65,11 +64,13 @@ export async function sweep(
 interface SweepRequest {
   /** Only lists the resources to remove. */
   readonly dryRun: boolean;
-  readonly answer: (found: readonly SweptEnvironment[]) => void;
 }
 
 /** Removes expired throwaway environments, volume snapshots, and service snapshots saved on this machine. */
-export async function sweepAll(parts: SessionOptions, { dryRun, answer }: SweepRequest): Promise<ExitCode> {
+export async function sweepAll(
+  parts: SessionOptions,
+  { dryRun }: SweepRequest,
+): Promise<readonly SweptEnvironment[]> {
   await using session = await openAccountSession(parts);
   const { clients, stateBucket, interrupts, say } = session;
   const found = await sweep({
@@ -82,8 +83,7 @@ export async function sweepAll(parts: SessionOptions, { dryRun, answer }: SweepR
   });
   await pruneSnapshots(session, { dryRun });
   await pruneLocalSnapshots(session, { dryRun, swept: found.map(({ environment }) => environment) });
-  answer(found);
-  return 0;
+  return found;
 }
 
 /** Removes the expired volume snapshots of the clusters with this name in every environment, or only lists them. */

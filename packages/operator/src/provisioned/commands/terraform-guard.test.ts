@@ -1,6 +1,8 @@
 // @module-tag programs
 import { ownerOf } from '@moult/aws/internal';
 import { expect, test } from 'vitest';
+import { planCluster } from '../../rollout/plan.js';
+import { readProvisioned } from '../rollout/provisioned-cluster.js';
 import { recordsLocation } from '../session/cluster-session.js';
 import { noteOwner } from '../stack/terraform-owner.js';
 import { fakeTerraform } from '../../testing/fake-terraform.js';
@@ -8,7 +10,6 @@ import { clusterTags, recordedSession, stateKey } from '../../testing/recorded-s
 import { instances } from '../../testing/test-session.js';
 import { applyStack } from '../rollout/apply-stack.js';
 import { destroy } from './destroy.js';
-import { plan } from './operate.js';
 
 const changes = [{ type: 'aws_ebs_volume', action: 'replace' }] as const;
 
@@ -40,7 +41,9 @@ test('the plan command refuses changes that an upgrade would refuse', async () =
   const { session, commands } = fakeTerraform(account.session, { changes });
   // Uses an operator address to which SSH is closed, so that the command does not query the members.
   const config = { ...session.config, operatorCidr: '10.7.0.9/32' };
-  await expect(plan({ ...session, config }, () => undefined)).rejects.toMatchObject({ exitCode: 4 });
+  await expect(readProvisioned({ ...session, config }).then(planCluster)).rejects.toMatchObject({
+    exitCode: 4,
+  });
   expect(commands()).toEqual(['init', 'plan']);
 });
 

@@ -1,37 +1,39 @@
 import type { SessionOptions } from '../session/open-session.js';
-import type { ExitCode } from '@moult/service';
 import { create } from './create.js';
 import { type OpenThrowaway, openThrowaway, sayFailed, type Throwaway } from './throwaway.js';
 
 /** The options of a throwaway environment. */
 export interface ThrowawayOptions {
-  readonly keepOnFailure: boolean;
+  readonly keepOnFailure?: boolean;
   /** Time (ms) after which a sweep may remove the environment, even if this process has died. */
-  readonly lifeMs: number;
+  readonly lifeMs?: number;
 }
 
+/** Milliseconds after which a sweep may remove a throwaway environment. */
+const defaultLifeMs = 2 * 3_600_000;
+
 /** Creates a cluster in a throwaway environment and removes it completely, even if interrupted. */
-export async function testCreate(parts: SessionOptions, options: ThrowawayOptions): Promise<ExitCode> {
+export async function testCreate(parts: SessionOptions, options: ThrowawayOptions): Promise<void> {
   return runInThrowaway(parts, options, ({ session }) => create(session));
 }
 
 /** Runs `work` in a throwaway environment and removes it afterwards, unless a failed one is to be kept. */
 export async function runInThrowaway(
   parts: SessionOptions,
-  { keepOnFailure, lifeMs }: ThrowawayOptions,
-  work: (throwaway: Throwaway) => Promise<ExitCode>,
-): Promise<ExitCode> {
+  { keepOnFailure = false, lifeMs = defaultLifeMs }: ThrowawayOptions,
+  work: (throwaway: Throwaway) => Promise<unknown>,
+): Promise<void> {
   const throwaway = await openThrowaway(parts, lifeMs);
-  let code: ExitCode | null = null;
+  let hasPassed = false;
   try {
-    code = await work(throwaway);
-    return code;
+    await work(throwaway);
+    hasPassed = true;
   } catch (error) {
     sayFailed(throwaway.session, error);
     throw error;
   } finally {
     // An interrupted run does not count as failed.
-    if (keepOnFailure && code !== 0 && parts.interrupts.readStopRequest() === 'none')
+    if (keepOnFailure && !hasPassed && parts.interrupts.readStopRequest() === 'none')
       await keepAndSay(throwaway);
     else await throwaway.remove();
   }

@@ -1,14 +1,14 @@
-import { requireCapability, CommandFailed, type ExitCode } from '@moult/service';
+import { requireCapability, CommandFailed } from '@moult/service';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { newClients } from '@moult/aws';
 import { readCallerIdentity, closeClients } from '@moult/aws/internal';
 import { describeRefusal } from '@moult/rolling-upgrade';
+import { CommandStopped } from '../../program/outcome.js';
 import { chooseImage } from '../session/choose-image.js';
 import type { ClusterSession } from '../session/cluster-session.js';
 import { credentialsFailed } from '../../account/credentials-failed.js';
-import { reportOutcome } from '../../program/outcome.js';
 import type { SessionOptions } from '../session/open-session.js';
 import type { DesiredDeployment } from '../release/desired-deployment.js';
 import { readProvisioned } from '../rollout/provisioned-cluster.js';
@@ -30,7 +30,7 @@ const values: ReadonlyMap<string, string> = new Map(
  * Upgrades a throwaway environment created by the previous release. That release is installed as published, with its own dependencies, so the test
  * covers what users have.
  */
-export async function testUpgrade(parts: SessionOptions, options: ThrowawayOptions): Promise<ExitCode> {
+export async function testUpgrade(parts: SessionOptions, options: ThrowawayOptions): Promise<void> {
   const { previous, name } = parts.release;
   if (previous === undefined)
     throw CommandFailed.of(
@@ -42,12 +42,11 @@ export async function testUpgrade(parts: SessionOptions, options: ThrowawayOptio
   await refuseUnsupportedVersions(parts, previous);
   await using installed = await installRelease(previous, (line) => parts.say(`  ${previous.name}: ${line}`));
   parts.say(`installed ${installed.what}`);
-  return await runInThrowaway(parts, options, async (throwaway) => {
+  await runInThrowaway(parts, options, async (throwaway) => {
     const { session } = throwaway;
     const code = await createBy((command, env) => installed.run(command, env, parts.interrupts), throwaway);
     if (parts.interrupts.readStopRequest() !== 'none') {
-      reportOutcome(parts, { lines: [], reasons: ['interrupted'] });
-      return 130;
+      throw new CommandStopped('interrupted', { lines: [], reasons: ['interrupted'] });
     }
     if (code !== 0)
       throw CommandFailed.of(
@@ -57,13 +56,11 @@ export async function testUpgrade(parts: SessionOptions, options: ThrowawayOptio
       );
     await withMembers(session, (members, polling) => writeWithRetry(members, values, polling));
     session.say(`${String(values.size)} values written`);
-    const upgraded = await upgrade(session);
-    if (upgraded !== 0) return upgraded;
+    await upgrade(session);
     const missing = await withMembers(session, (members, clock) => readWithRetry(members, values, clock));
     if (missing.length > 0)
       throw CommandFailed.of('values-lost', 3, `Lost in the upgrade: ${missing.join(', ')}.`);
     session.say(`${String(values.size)} values were verified on every member`);
-    return 0;
   });
 }
 

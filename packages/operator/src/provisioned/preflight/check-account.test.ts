@@ -109,7 +109,7 @@ test('preflight checks the base image of the release, and reports which credenti
   expect(said).toContain('credentials: profile ops is used');
 });
 
-const rule = named('UnauthorizedOperation', 'an explicit deny in a service control policy.');
+const rule = named('UnauthorizedOperation', 'an explicit deny in a service control policy; ');
 
 // Safety rule: without this check, Terraform would fail midway and leave a VPC behind.
 test("a create that the organisation's policy denies is refused before anything is created", async () => {
@@ -119,7 +119,7 @@ test("a create that the organisation's policy denies is refused before anything 
   const asked = { CreateVpcCommand: dry, CreateVolumeCommand: rule };
   await expect(
     check(onAws(full({ ...answers, ...asked, DescribeInstancesCommand: {} })), null),
-  ).rejects.toThrow('ec2:CreateVolume is denied: an explicit deny in a service control policy.');
+  ).rejects.toThrow('ec2:CreateVolume is denied: an explicit deny in a service control policy; ');
 });
 
 test('a customer managed EBS key is reported with the missing permissions', async () => {

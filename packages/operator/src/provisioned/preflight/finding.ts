@@ -15,5 +15,5 @@ const marks = { fine: '✓', warning: '!', refused: '✗' } as const;
 
 /** A finding as one line for a person. Pure. */
 export function findingLine({ subject, state, says, next }: Finding): string {
-  return `${marks[state]} ${subject}: ${says}${next === undefined ? '' : `; ${next}`}`;
+  return `${marks[state]} ${subject}: ${next === undefined ? says : `${says.replace(/\.$/, '')}; ${next}`}`;
 }

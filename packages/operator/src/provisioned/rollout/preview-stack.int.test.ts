@@ -1,6 +1,6 @@
 import { etcd } from '@moult/etcd-probe/service';
 import { expect, test, vi } from 'vitest';
-import { toFailure } from '../../cluster/to-failure.js';
+import { toFailure } from '../../commands/to-failure.js';
 import { fakeTerraform } from '../../testing/fake-terraform.js';
 import { answerSsm } from '../../testing/memory-parameters.js';
 import { recordedSession } from '../../testing/recorded-session.js';

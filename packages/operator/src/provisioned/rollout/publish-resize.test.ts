@@ -1,7 +1,7 @@
 import * as aws from '@moult/aws/internal';
 import { requireCapability } from '@moult/service';
 import { expect, test, vi } from 'vitest';
-import type { ClusterOutputs } from '../../cluster/api.js';
+import type { ClusterOutputs } from '../../commands/api.js';
 import { SimulatedOperator } from '../../testing/simulated-operator.js';
 import { runUntil } from '../../testing/unfinished-operations.js';
 

@@ -62,7 +62,7 @@ test('if no server reports the key, nothing is changed, and the command to store
     message: expect.stringContaining(
       'it cannot be read from the running machines that use it (servers have 2 keys)',
     ) as string,
-    next: `aws ssm put-parameter --type SecureString --name ${name} --value file://gossip-key --region eu-central-1`,
+    next: `aws ssm put-parameter --type SecureString --name ${name} --value file://gossip-key --region ${session.config.region}`,
   });
   expect([...stored]).toEqual([]);
 });

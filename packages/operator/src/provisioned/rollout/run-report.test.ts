@@ -10,6 +10,7 @@ import type { Target } from '../../rollout/managed-cluster.js';
 import { startRun } from '../../rollout/run-rollout.js';
 import { recordedSession } from '../../testing/recorded-session.js';
 import { description } from '../../testing/test-session.js';
+import { toExitCode } from '../../testing/to-exit-code.js';
 import { readProvisioned } from './provisioned-cluster.js';
 import { createStackDeployment } from './stack-target.js';
 
@@ -48,7 +49,10 @@ async function upgrade(changePorts: (ports: Ports) => Ports, terraform: 'now' | 
     },
   };
   const cluster = await readProvisioned(session);
-  const code = await startRun(assignCluster(cluster, 'upgrade'), { target, planned, last: cluster.last });
+  const code = await toExitCode(
+    session,
+    startRun(assignCluster(cluster, 'upgrade'), { target, planned, last: cluster.last }),
+  );
   return { code, said, reports: join(session.folder, 'reports') };
 }
 

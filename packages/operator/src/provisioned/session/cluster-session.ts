@@ -1,7 +1,6 @@
 import { readCallerIdentity, type Clients, type SshAuth } from '@moult/aws/internal';
 import type { Lifetime } from '@moult/cluster-stack/internal';
 import type { Entry, Observation, RunEvent } from '@moult/rolling-upgrade/internal';
-import type { ExitCode } from '@moult/service';
 import type { Config } from '../../config/config.js';
 import { isProduction } from '../../config/production.js';
 import type { Interrupts } from '../../program/interrupts.js';
@@ -31,7 +30,7 @@ export interface ClusterSession {
   /** The `checks` setting of `moult.config.ts` (hooks, alarms, approval and maintenance windows), not yet validated. */
   readonly checks?: unknown;
   /** The rollback to run when an alarm fires, instead of the release's default one. It receives the upgrade's session. */
-  readonly rollBack?: (session: ClusterSession) => Promise<ExitCode>;
+  readonly rollBack?: (session: ClusterSession) => Promise<void>;
   readonly release: DesiredDeployment;
   /** Both recorded definitions. After an abort, Terraform has applied another one than `release`. */
   readonly recorded?: readonly DesiredDeployment[];

@@ -4,14 +4,15 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import * as volumes from '../../backup/discard-volumes.js';
 import * as restores from '../../backup/restore.js';
 import { manageBackups } from '../../backup/backup.js';
-import { parseBackupCommand } from '../../backup/backup-request.js';
 import * as changes from '../../defined/provisioned-change.js';
 import { deployedSession } from '../../defined/sessions.js';
+import { createDecline } from '../../program/outcome.js';
 import { BackupAccount } from '../../testing/backup-account.js';
 import { definedConsul } from '../../testing/defined-consul.js';
 import { resolved } from '../../testing/definitions.js';
 import { clusterTags, recordedSession, stateKey } from '../../testing/recorded-session.js';
 import { SimulatedOperator } from '../../testing/simulated-operator.js';
+import { toExitCode } from '../../testing/to-exit-code.js';
 import * as creation from '../commands/create.js';
 import { planStack } from '../rollout/apply-stack.js';
 import type { ClusterSession } from '../session/cluster-session.js';
@@ -88,9 +89,7 @@ test('the session of a definition knows whether it requires a rehearsal', () => 
 test("a restore marks the session in which it creates a definition's cluster", async () => {
   const operator = new SimulatedOperator();
   const change = vi.spyOn(changes, 'readProvisionedChange');
-  vi.spyOn(restores, 'restore').mockImplementation(
-    async (_, { creator }) => (await creator?.())?.create() ?? 1,
-  );
+  vi.spyOn(restores, 'restore').mockImplementation(async (_, { creator }) => (await creator?.())?.create());
   await operator.run('restore');
   expect(change.mock.calls.map(([, { isRestoreTarget }]) => isRestoreTarget)).toEqual([true]);
 });
@@ -98,14 +97,14 @@ test("a restore marks the session in which it creates a definition's cluster", a
 test("a restore marks the session in which it creates a release's cluster", async () => {
   const account = new BackupAccount();
   const confirm = () => Promise.resolve(true);
-  await manageBackups(account.session, parseBackupCommand([], undefined), {
-    confirm,
-    answer: () => undefined,
-  });
+  await manageBackups(account.session, { does: 'take' }, confirm);
   account.running = 0;
-  const create = vi.spyOn(creation, 'create').mockResolvedValue(1);
+  const create = vi.spyOn(creation, 'create').mockRejectedValue(createDecline());
   vi.spyOn(volumes, 'replaceVolumes').mockResolvedValue();
   onTestFinished(() => void vi.restoreAllMocks());
-  await restores.restore(account.session, { id: undefined, from: undefined, confirm });
+  await toExitCode(
+    account.session,
+    restores.restore(account.session, { id: undefined, from: undefined, confirm }),
+  );
   expect(create.mock.calls.map(([{ isRestoreTarget }]) => isRestoreTarget)).toEqual([true]);
 });

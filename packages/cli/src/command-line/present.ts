@@ -1,0 +1,56 @@
+import type { Finding } from '@moult/operator/internal';
+import type { PlanWithBasis, StatusResult } from '@moult/operator/internal/cluster';
+import { printJson, printText, recordResult } from '@moult/operator/internal/errors';
+import type { ParsedCommand } from './cluster-commands.js';
+import { printLogLine, withProcessStreams } from './node-streams.js';
+
+/** Executes the command with more fields in its request, such as streams, and returns its result. */
+type Run = (more?: object) => Promise<unknown>;
+
+/** Runs a command and prints its result. If it resolves with a number, that is the exit code. */
+type Presenter = (run: Run, parsed: ParsedCommand) => Promise<unknown>;
+
+/** The commands that use this process's streams, print only a part of their result, or derive their exit code from it. */
+const presenters: Readonly<Record<string, Presenter>> = {
+  access: async (run, { options }) => {
+    const isJson = options['json'] === true;
+    const result = await run({ delivery: isJson ? 'result' : 'folder' });
+    if (isJson && result !== undefined) printJson(result);
+  },
+  connect: (run) => run({ print: (line: string) => process.stdout.write(`${line}\n`) }),
+  journal: (run) => run({ print: (line: string) => printText(`${line}\n`) }),
+  logs: (run) => run({ onLine: printLogLine }),
+  plan: async (run, parsed) => {
+    const { document, hasChanges } = (await run()) as PlanWithBasis;
+    show(parsed, document);
+    return hasChanges ? 2 : 0;
+  },
+  preflight: async (run, parsed) => {
+    const findings = (await run()) as readonly Finding[];
+    show(parsed, findings);
+    return findings.some(({ state }) => state === 'refused') ? 4 : 0;
+  },
+  ssh: (run, { operands, options }) =>
+    withProcessStreams(
+      { isShell: (operands['words'] as readonly string[]).length === 1, tty: options['tty'] === true },
+      run,
+    ),
+  status: async (run, parsed) => {
+    const { nodes: _, ...document } = (await run()) as StatusResult;
+    show(parsed, document);
+  },
+};
+
+const presentResult: Presenter = async (run, parsed) => show(parsed, await run());
+
+/** Runs a command, prints its result, and returns its exit code. */
+export async function present(parsed: ParsedCommand, run: Run): Promise<number> {
+  const code = await (presenters[parsed.command.name] ?? presentResult)(run, parsed);
+  return typeof code === 'number' ? code : 0;
+}
+
+/** Prints a result if it is the command's JSON document. Otherwise it becomes the `data` of the shared result. */
+function show({ command: { json }, options }: ParsedCommand, result: unknown): void {
+  const isPrinted = json === 'always' || (json === 'document' && options['json'] === true);
+  if (result !== undefined) (isPrinted ? printJson : recordResult)(result);
+}

@@ -1,0 +1,143 @@
+import { commandEnvironment } from '@moult/aws/internal';
+import {
+  type ClusterDefinition,
+  shellWord,
+  confirmer,
+  type DefinedCluster,
+  loadClusters,
+  readTextFile,
+  rehearseAdopted,
+  selectCluster,
+  selectClusters,
+  terminalOf,
+} from '@moult/operator/internal';
+import { findOptionKey } from '@moult/operator/internal/catalogue';
+import {
+  type Caller,
+  execute,
+  locateByAdoption,
+  locateByDefinition,
+  locateByRelease,
+  locateInProject,
+  processFrontend,
+  type ReleaseInvocation,
+  withAdopted,
+} from '@moult/operator/internal/cluster';
+import { say } from '@moult/operator/internal/errors';
+import { findProjectFolder } from '@moult/operator/internal/flags';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
+import { CommandFailed } from '@moult/service';
+import type { MoultInvocation, ParsedCommand } from './cluster-commands.js';
+import { sayError } from './error-report.js';
+import { present } from './present.js';
+import { withProjectDescriptions } from './services.js';
+
+/** Runs a command on the clusters of the working folder, and returns the exit code. */
+export async function runOnDefinition(parsed: ParsedCommand, given: MoultInvocation): Promise<number> {
+  const { command, options, target: environment } = parsed;
+  const folder = findProjectFolder();
+  const services =
+    folder === process.cwd() ? given.services : withProjectDescriptions(given.services, folder);
+  const invocation = {
+    ...given,
+    options,
+    services,
+    environment: commandEnvironment(given.environment),
+    folder,
+  };
+  const all = await loadClusters(folder, command.scope ?? 'access');
+  refuseSwappedWords(parsed, given.args, all);
+  const selection = { cluster: options['cluster'] as string | undefined, environment };
+  const coversAll = ['plan', 'status'].includes(command.name) && !('out' in options || 'json' in options);
+  const chosen = coversAll ? selectClusters(all, selection) : [selectCluster(all, selection)];
+  const codes: number[] = [];
+  for (const written of chosen) {
+    if (chosen.length > 1) say(`── ${written.name}`);
+    const code = await runCommand(parsed, () =>
+      locateInProject(invocation, written, environment, command),
+    ).catch(sayError);
+    if (code === 130) return code;
+    codes.push(code);
+  }
+  // With several clusters, the exit code of a failure takes precedence over 2, which means pending changes.
+  return codes.find((code) => code !== 0 && code !== 2) ?? Math.max(...codes);
+}
+
+/** Refuses a command line whose environment follows the command's own operands, and prints it in the right order. */
+function refuseSwappedWords(
+  { target, operands }: ParsedCommand,
+  args: readonly string[],
+  all: readonly ClusterDefinition[],
+): void {
+  const isEnvironment = (word: unknown): word is string =>
+    typeof word === 'string' && all.some(({ environments }) => Object.hasOwn(environments, word));
+  const environment = Object.values(operands).flat().find(isEnvironment);
+  if (environment === undefined || isEnvironment(target)) return;
+  const [name = '', ...rest] = args.toSpliced(args.indexOf(environment), 1);
+  const next = ['npx moult', ...[name, environment, ...rest].map(shellWord)].join(' ');
+  throw CommandFailed.of('invalid-input', 1, `The environment comes before ${target}.`, next);
+}
+
+/** Runs a command on the cluster of a ready-made release, and returns the exit code. */
+export function runOnRelease(
+  parsed: ParsedCommand,
+  given: Omit<ReleaseInvocation, 'options'>,
+): Promise<number> {
+  const invocation = {
+    ...given,
+    options: parsed.options,
+    environment: commandEnvironment(given.environment),
+  };
+  return runCommand(parsed, (command) => locateByRelease(invocation, command));
+}
+
+/** Runs a command on an adopted cluster, and returns the exit code. */
+export function runOnAdoption(parsed: ParsedCommand, given: MoultInvocation): Promise<number> {
+  return runCommand(parsed, () =>
+    Promise.resolve(locateByAdoption(parsed.target, { ...given, options: parsed.options })),
+  );
+}
+
+async function runCommand(parsed: ParsedCommand, locate: Caller['locate']): Promise<number> {
+  const { command, options, operands } = parsed;
+  const request = { ...options, ...operands, ...(await readOptionFiles(parsed)) };
+  const caller: Caller = {
+    locate,
+    openFrontend: processFrontend,
+    confirm: (question, { next, signal }) =>
+      confirmer({ yes: options['yes'] === true, next }, terminalOf(signal))(question),
+  };
+  // The parser has built the request from the command's own declaration.
+  return present(
+    parsed,
+    async (more) => (await execute(command, { ...request, ...more } as never, caller)).result,
+  );
+}
+
+/** Reads the files that options name, and returns their text by option. */
+async function readOptionFiles({ command, options }: ParsedCommand): Promise<object> {
+  const texts: Record<string, string> = {};
+  for (const option of command.options.filter(({ value }) => value === 'file')) {
+    const key = findOptionKey(option);
+    const path = options[key];
+    if (typeof path === 'string')
+      texts[key] = await readTextFile(path, 1).catch((error: unknown) => {
+        throw CommandFailed.of(
+          'invalid-input',
+          1,
+          `${option.flags.replace(/ .*/, '')}: ${errorMessage(error)}`,
+        );
+      });
+  }
+  return texts;
+}
+
+/** Checks the image of an adopted cluster in place of a rehearsal. `copy` is a second path for the rehearsal record. */
+export async function rehearseAdoptedCluster(cluster: DefinedCluster, copy?: string): Promise<number> {
+  const located = locateByDefinition(cluster);
+  if (located.kind !== 'adopted') throw new Error(`${cluster.definition.name} is not adopted.`);
+  await withAdopted(located, { frontend: processFrontend() }, (adopted) =>
+    rehearseAdopted(cluster, adopted, copy),
+  );
+  return 0;
+}

@@ -1,0 +1,30 @@
+import type { ManagedCluster } from '../rollout/managed-cluster.js';
+import type { Account } from './cluster/account.js';
+import type { AdoptedCluster } from './cluster/record.js';
+import { type AdoptedOptions, readManagedAdopted } from './managed-adopted.js';
+import { openAdopted } from './open-adopted.js';
+
+/** An adopted cluster's account and record. */
+export interface Adopted {
+  readonly account: Account;
+  readonly cluster: AdoptedCluster;
+}
+
+/** Runs `work` on the `ManagedCluster` of an adopted cluster, and closes the connections that it opened. */
+export async function withManagedAdopted<Value>(
+  { account, cluster }: Adopted,
+  options: AdoptedOptions,
+  work: (managed: ManagedCluster) => Promise<Value>,
+): Promise<Value> {
+  const connections: AsyncDisposable[] = [];
+  const open = async (): ReturnType<typeof openAdopted> => {
+    const opened = await openAdopted(account, cluster);
+    connections.push(opened);
+    return opened;
+  };
+  try {
+    return await work(await readManagedAdopted({ account, cluster }, open, options));
+  } finally {
+    for (const opened of connections) await opened[Symbol.asyncDispose]();
+  }
+}

@@ -1,0 +1,19 @@
+import type { Command } from '../command.js';
+import type { RunControl } from '../control-run.js';
+import { becauseOption, noWritesOption, unusedYesOption } from '../options.js';
+
+/** The command `abort`. */
+export const abortCommand: Command<RunControl> = {
+  name: 'abort',
+  group: 'Control a run',
+  summary: 'abort the run without rolling back',
+  says: { default: "abort the run without rolling back, and restore the service's settings" },
+  example: { default: '--because "the new version is too slow"' },
+  isDestructive: true,
+  clusters: ['provisioned', 'adopted'],
+  options: [becauseOption, unusedYesOption, noWritesOption],
+  json: 'result',
+  progress: 'steps',
+  credentials: 'to-last',
+  load: async () => (await import('../control-run.js')).implementControl('abort'),
+};

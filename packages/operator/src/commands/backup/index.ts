@@ -1,0 +1,32 @@
+import type { BackupResult } from '../../backup/backup.js';
+import type { Command } from '../command.js';
+import { yesOption } from '../options.js';
+
+/** The request of `backup`. */
+export interface CommandRequest {
+  /** `list`, or `delete` and an ID. Omit to take a backup. */
+  readonly what?: readonly string[];
+  readonly keepDays?: number | undefined;
+  readonly keepSsh?: boolean | undefined;
+}
+
+/** The command `backup`. */
+export const backupCommand: Command<CommandRequest, BackupResult> = {
+  name: 'backup',
+  group: 'Data and credentials',
+  summary: 'store, list and delete backups',
+  says: {
+    default:
+      'create an encrypted backup in the state bucket or as an EBS snapshot, or manage backups (list, delete ID)',
+  },
+  clusters: ['provisioned'],
+  operands: { key: 'what', are: '[what...]', says: 'list or delete ID; omit to create a backup' },
+  options: [
+    { flags: '--keep-days <number>', says: 'days until the backup expires; default: 30', value: 'number' },
+    { flags: '--keep-ssh', says: 'leave SSH open to this machine afterwards' },
+    yesOption,
+  ],
+  json: 'document',
+  progress: 'events',
+  load: () => import('./run.js'),
+};

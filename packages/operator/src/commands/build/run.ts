@@ -1,0 +1,33 @@
+import { CommandFailed } from '@moult/service';
+import { openBuildContext } from '../../build/build-context.js';
+import { buildImages } from '../../build/build-images.js';
+import type { DefinedCluster } from '../../defined/context.js';
+import type { Frontend } from '../../program/frontend.js';
+import type { BuildOptions } from '../api.js';
+
+/** Refuses options that exclude each other. */
+export function checkRequest({ refresh, locked }: BuildOptions): void {
+  if (refresh === true && locked === true)
+    throw CommandFailed.of('invalid-input', 1, 'refresh and locked cannot be combined.');
+}
+
+/** Builds, pins and copies the image of one cluster in one environment. */
+export async function runOnDefinition(
+  { invocation, definition, environment }: DefinedCluster,
+  { refresh, locked, subnet, admit }: BuildOptions,
+  frontend: Frontend,
+): Promise<void> {
+  const { say } = frontend;
+  const options = { ...invocation.options, refresh, locked, subnet, admit, cluster: definition.name };
+  using interrupts = frontend.openInterrupts(say);
+  await buildImages({
+    invocation: { ...invocation, options },
+    environment: environment ?? undefined,
+    say,
+    frontend,
+    open: (first) => openBuildContext(first, interrupts.first, frontend),
+  }).catch((error: unknown) => {
+    interrupts.first.throwIfAborted();
+    throw error;
+  });
+}

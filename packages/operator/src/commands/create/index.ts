@@ -1,0 +1,17 @@
+import type { Created } from '../../provisioned/commands/create.js';
+import type { Command } from '../command.js';
+import { unusedYesOption } from '../options.js';
+
+/** The command `create`. */
+export const createCommand: Command<object, Created | undefined> = {
+  name: 'create',
+  group: 'Change',
+  summary: 'create the cluster, or finish creating it',
+  clusters: ['provisioned'],
+  spellings: ['release'],
+  options: [unusedYesOption],
+  json: 'document',
+  progress: 'events',
+  credentials: 'to-last',
+  load: () => import('./run.js'),
+};

@@ -1,0 +1,178 @@
+import { terminalLine } from '@moult/image-builder/internal';
+import { CommandFailed } from '@moult/service';
+import type { LocatedAdopted, LocatedCluster } from '../locate/located-cluster.js';
+import { type RunOptions, withAccountOptions, withAdopted, withProvisioned } from '../locate/open-cluster.js';
+import {
+  mergeOutcome,
+  mergeResult,
+  noOutcome,
+  type OutputSummary,
+  type ResultFields,
+} from '../program/command-output.js';
+import type { Frontend } from '../program/frontend.js';
+import type { Interrupts } from '../program/interrupts.js';
+import { CommandStopped, reportOutcome, stopCodes } from '../program/outcome.js';
+import type { CommandHints } from '../render/command-hints.js';
+import { ClusterError } from './api.js';
+import { type Command, type Declaration, findOptionKey, type Implementation } from './command.js';
+import type { ChangeResult, NextStep } from './results.js';
+import { toFailure } from './to-failure.js';
+
+/** The caller of a command: the command line, a program or the rehearsal. */
+export interface Caller {
+  /** Finds the cluster. `words` are the command's name and arguments, for hints. */
+  readonly locate: (command: Declaration, words: readonly string[]) => Promise<LocatedCluster>;
+  /** Creates the front end of one command, which `signal` stops. `fail` stops the command too, and makes an error its result. */
+  readonly openFrontend: (signal: AbortSignal, fail: (error: unknown) => void) => Frontend;
+  /** Answers a confirmation prompt. `next` is the command line that would skip it. */
+  readonly confirm: (
+    question: string,
+    prompt: { readonly next: string; readonly signal: AbortSignal },
+  ) => Promise<boolean>;
+}
+
+/** A command that has reached its goal. */
+export interface Execution<Result> {
+  readonly result: Result;
+  /** Its runs and reports. */
+  readonly changes: ChangeResult & ResultFields;
+  /** The last step that it has suggested. */
+  readonly next: NextStep | null;
+}
+
+/**
+ * Runs a command on one cluster.
+ * @throws {ClusterError} if the command fails, or stops before its goal.
+ */
+export async function execute<Request extends object, Result>(
+  command: Command<Request, Result>,
+  request: Request,
+  caller: Caller,
+  signal: AbortSignal = new AbortController().signal,
+): Promise<Execution<Result>> {
+  const failed = new AbortController();
+  const output = collectOutput(
+    caller.openFrontend(AbortSignal.any([signal, failed.signal]), (error) => failed.abort(error)),
+  );
+  const words = formatWords(command, request);
+  let hints: CommandHints | undefined;
+  const findStep = (text: string | null): NextStep | null => {
+    if (text === null) return null;
+    const [name = null, ...args] = (text === hints?.again ? words : hints?.steps?.get(text)) ?? [];
+    return { command: name, args, text };
+  };
+  try {
+    if (signal.aborted)
+      throw CommandFailed.of('interrupted', 130, `${command.name} was cancelled before it began.`);
+    const implementation = await command.load();
+    implementation.checkRequest?.(request);
+    const located = await caller.locate(command, words);
+    hints = located.hints;
+    const result = await openAndRun({ ...command, ...implementation }, request, {
+      located,
+      caller,
+      frontend: output.frontend,
+    });
+    failed.signal.throwIfAborted();
+    return { result, changes: output.changes, next: findStep(output.outcome.next) };
+  } catch (error) {
+    if (error instanceof CommandStopped)
+      reportOutcome({ say: output.frontend.say, frontend: output.frontend }, error.outcome);
+    const cause: unknown = failed.signal.aborted ? failed.signal.reason : error;
+    if (cause instanceof CommandStopped) {
+      const { message, reasons, next } = output.outcome;
+      const failure = {
+        reasons,
+        exitCode: stopCodes[cause.kind],
+        next: findStep(next),
+        result: output.changes,
+      };
+      throw new ClusterError(terminalLine(message ?? `${command.name} did not finish.`), failure);
+    }
+    const { message, reasons, exitCode, next = null } = toFailure(cause);
+    throw new ClusterError(
+      message,
+      { reasons, exitCode, next: findStep(next), result: output.changes },
+      { cause },
+    );
+  }
+}
+
+function openAndRun<Request extends RunOptions, Result>(
+  command: Declaration & Implementation<Request, Result>,
+  request: Request,
+  {
+    located,
+    caller,
+    frontend,
+  }: { readonly located: LocatedCluster; readonly caller: Caller; readonly frontend: Frontend },
+): Promise<Result> {
+  const { definition, variables, hints } = located;
+  const local = definition === null ? undefined : command.runOnDefinition?.(definition, request, frontend);
+  if (local !== undefined) return local;
+  const describe = ({ first: signal }: Interrupts) => ({
+    definition,
+    variables,
+    confirm: (question: string) => caller.confirm(question, { next: `${hints.again} --yes`, signal }),
+  });
+  const { runAdopted, runInAccount, runProvisioned } = command;
+  const start = { ...command, frontend };
+  if (located.kind === 'adopted') {
+    // Safety rule: any other command is refused, also `destroy`, because Moult does not own an adopted cluster's resources.
+    if (runAdopted === undefined) throw createAdoptedRefusal(command, located);
+    return withAdopted(located, start, (adopted) =>
+      runAdopted({ ...adopted, ...describe(adopted.account.interrupts) }, request),
+    );
+  }
+  if (runInAccount !== undefined)
+    return withAccountOptions(located, start, (options) => runInAccount(options, request));
+  if (runProvisioned === undefined)
+    throw CommandFailed.of('not-supported', 4, `${command.name} applies only to adopted clusters.`);
+  return withProvisioned(located, { ...start, run: request }, (session) =>
+    runProvisioned({ session, ...describe(session.interrupts) }, request),
+  );
+}
+
+function createAdoptedRefusal(command: Declaration, { definition, name }: LocatedAdopted): CommandFailed {
+  const because = `${definition?.definition.name ?? name} is adopted, so ${command.name} does not apply: its resources and secrets belong to their owner. moult cluster release ${name} deletes the adoption record.`;
+  return CommandFailed.of('not-supported', 4, because);
+}
+
+/** Wraps a front end, and keeps the outcomes, runs and reports that pass through it. */
+function collectOutput(outer: Frontend): {
+  readonly frontend: Frontend;
+  outcome: OutputSummary;
+  changes: ChangeResult & ResultFields;
+} {
+  const output: ReturnType<typeof collectOutput> = {
+    outcome: noOutcome,
+    changes: { runs: [], reports: [] },
+    frontend: {
+      ...outer,
+      onOutcome: (later) => {
+        output.outcome = mergeOutcome(output.outcome, later);
+        outer.onOutcome?.(later);
+      },
+      onResult: (fields) => {
+        output.changes = { ...output.changes, ...mergeResult(output.changes, fields) };
+        outer.onResult(fields);
+      },
+    },
+  };
+  return output;
+}
+
+/** The command line that has the effect of a request, without the words that select the cluster. Pure. */
+function formatWords({ name, operands, options }: Declaration, request: object): readonly string[] {
+  const values: Readonly<Record<string, unknown>> = { ...request };
+  const flags = options.flatMap((option) => {
+    const [flag = '', value] = [/--[a-z-]+/.exec(option.flags)?.[0], values[findOptionKey(option)]];
+    if (typeof value === 'boolean') return value === flag.startsWith('--no-') ? [] : [flag];
+    // The text of a file cannot be repeated as its name, and raised deadlines are in the journal already.
+    if (value === undefined || option.value === 'file' || option.value === 'deadlines') return [];
+    const list = [value as number | string | string[]].flat();
+    return option.flags.includes('...') ? [flag, ...list.map(String)] : [`${flag}=${list.join(',')}`];
+  });
+  const given = [operands && values[operands.key]].flat().filter((word) => typeof word === 'string');
+  return [name, ...given, ...flags];
+}

@@ -1,0 +1,13 @@
+import type { Outputs } from '../../provisioned/rollout/outputs.js';
+import type { Command } from '../command.js';
+
+/** The command `outputs`. */
+export const outputsCommand: Command<object, Outputs> = {
+  name: 'outputs',
+  group: 'Inspect',
+  summary: 'show the addresses, ports, security group and CA certificate',
+  clusters: ['provisioned'],
+  options: [],
+  json: 'document',
+  load: () => import('./run.js'),
+};

@@ -1,0 +1,8 @@
+import { printOutputs } from '../../provisioned/commands/outputs.js';
+import type { Outputs } from '../../provisioned/rollout/outputs.js';
+import type { OpenProvisioned } from '../command.js';
+
+/** Reads the values that applications and other stacks need. */
+export function runProvisioned({ session }: OpenProvisioned): Promise<Outputs> {
+  return printOutputs(session);
+}

@@ -1,0 +1,15 @@
+import type { Command } from '../command.js';
+import type { RunControl } from '../control-run.js';
+import { becauseOption, unusedYesOption } from '../options.js';
+
+/** The command `pause`. */
+export const pauseCommand: Command<RunControl> = {
+  name: 'pause',
+  group: 'Control a run',
+  summary: 'pause the run at its next safe point',
+  example: { default: '--because "an alarm is firing"' },
+  clusters: ['provisioned', 'adopted'],
+  options: [becauseOption, unusedYesOption],
+  json: 'result',
+  load: async () => (await import('../control-run.js')).implementControl('pause'),
+};

@@ -1,0 +1,48 @@
+import type { AdoptedOptions } from '../../adopted/managed-adopted.js';
+import type { PlanBasis } from '../../defined/saved-plan.js';
+import type { PlanResult } from '../../rollout/plan.js';
+import type { Command } from '../command.js';
+import {
+  acceptDowntimeOption,
+  acceptLossOption,
+  imageOption,
+  rehearsalOption,
+  serviceVersionOption,
+} from '../options.js';
+
+/** The request of `plan`. */
+export interface CommandRequest extends AdoptedOptions {
+  /** A file to save the plan in. */
+  readonly out?: string | undefined;
+  /** The path of a rehearsal record. */
+  readonly rehearsal?: string | undefined;
+}
+
+/** A plan, and for a definition the inputs that `apply` compares. */
+export type PlanWithBasis = PlanResult & { readonly basis?: PlanBasis };
+
+/** The command `plan`. */
+export const planCommand: Command<CommandRequest, PlanWithBasis> = {
+  name: 'plan',
+  group: 'Change',
+  summary: 'show what apply would change',
+  says: {
+    default: 'show the planned changes, their order and the reasons; exit code 2 if there are any',
+    defined: 'show what apply would change; exit code 2 if there are changes',
+  },
+  example: { defined: '--out plan.json', adopted: '--image ami-0123456789abcdef0' },
+  clusters: ['provisioned', 'adopted'],
+  options: [
+    { flags: '--out <file>', says: 'save the plan for apply', spellings: ['defined'] },
+    rehearsalOption,
+    imageOption,
+    serviceVersionOption,
+    acceptLossOption,
+    acceptDowntimeOption,
+  ],
+  json: 'document',
+  scope: 'whole',
+  definition: 'own',
+  checks: 'required',
+  load: () => import('./run.js'),
+};

@@ -1,0 +1,64 @@
+import type { RunOptions } from '../../locate/open-cluster.js';
+import type { RenewalMode } from '../api.js';
+import type { Command } from '../command.js';
+import { rolloutOptions, unusedYesOption } from '../options.js';
+
+/** The request of `renew-certificates`. */
+export type CommandRequest = RunOptions &
+  Readonly<Partial<Record<RenewalFlag, boolean>>> & { readonly removeAgents?: readonly string[] | undefined };
+
+/** The flags that select what is rotated. */
+export type RenewalFlag =
+  | 'applicationsReady'
+  | 'authority'
+  | 'meshCa'
+  | 'passwords'
+  | 'reread'
+  | 'resetLogins'
+  | 'rpcTls'
+  | 'undo';
+
+/** The mode of each flag. The first one that is given counts. */
+export const renewalModes: readonly (readonly [RenewalFlag, RenewalMode])[] = [
+  ['undo', 'undo'],
+  ['reread', 'reread'],
+  ['rpcTls', 'rpc-tls'],
+  ['authority', 'authority'],
+  ['meshCa', 'mesh-ca'],
+  ['applicationsReady', 'applications-ready'],
+  ['passwords', 'passwords'],
+  ['resetLogins', 'reset-logins'],
+];
+
+/** The command `renew-certificates`. */
+export const renewCertificatesCommand: Command<CommandRequest> = {
+  name: 'renew-certificates',
+  group: 'Data and credentials',
+  summary: 'rotate certificates, keys and passwords, or repair logins',
+  says: { default: "rotate the cluster's certificates and keys, or resume a rotation" },
+  clusters: ['provisioned'],
+  options: [
+    { flags: '--undo', says: 'roll back an unfinished rotation' },
+    { flags: '--reread', says: 'only replace every node, so that it loads the stored secrets' },
+    { flags: '--rpc-tls', says: 'only enable TLS for RPC; replaces every node twice' },
+    {
+      flags: '--authority',
+      says: 'rotate the certificate authority (CA), if the service rotates it separately',
+    },
+    { flags: '--mesh-ca', says: 'only rotate the CA of the service mesh, which certifies client agents' },
+    { flags: '--applications-ready', says: 'confirm that all applications have the new files, and continue' },
+    {
+      flags: '--remove-agents <names>',
+      says: 'first remove these dead agents, separated by commas',
+      value: 'names',
+    },
+    { flags: '--passwords', says: 'rotate only the passwords of the users that Moult created' },
+    { flags: '--reset-logins', says: 'only make the members accept the stored passwords and tokens again' },
+    ...rolloutOptions,
+    unusedYesOption,
+  ],
+  json: 'result',
+  progress: 'steps',
+  credentials: 'to-last',
+  load: () => import('./run.js'),
+};

@@ -1,0 +1,132 @@
+import { X509Certificate } from 'node:crypto';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
+import { describeExpiry } from '../../adopted/certificate-ends.js';
+import { assessBackups, describeUnrestorable } from '../../backup/restorable-backups.js';
+import { parseDuration } from '../../config/duration.js';
+import { isProduction } from '../../config/production.js';
+import type { DefinedCluster } from '../../defined/context.js';
+import { type ClusterSession, secretsOf } from '../../provisioned/session/cluster-session.js';
+import { readArchiveStatus } from './archive-status.js';
+import type { ArchiveStatus, ClusterStatus } from '../results.js';
+
+type Monitoring = Required<Pick<ClusterStatus, 'backup' | 'certificates'>> & Pick<ClusterStatus, 'archive'>;
+
+/** The age at which the newest backup is overdue. */
+interface BackupLimit {
+  readonly maxAge: string;
+  /** Present if the definition sets no limit. */
+  readonly isDefault?: true;
+}
+
+/** A daily schedule, and two hours for a late or slow backup. */
+const productionMaxAge = '26h';
+
+/** Safety rule: production has a limit unless its definition turns that off. Undefined if there is no limit. Pure. */
+export function chooseBackupLimit(
+  cluster: Pick<DefinedCluster, 'access' | 'environment' | 'requireRehearsal' | 'service'>,
+): BackupLimit | undefined {
+  const maxAge = cluster.access.backup?.maxAge;
+  if (maxAge !== undefined) return maxAge === false ? undefined : { maxAge };
+  const needsBackups = isProduction(cluster) && cluster.service.backup !== undefined;
+  return needsBackups ? { maxAge: productionMaxAge, isDefault: true } : undefined;
+}
+
+/** Reads the archive's state, the newest restorable backup and the stored certificates, and warns of an overdue backup. A part that cannot be read is null. */
+export async function readMonitoring(
+  session: ClusterSession,
+  limit: BackupLimit | undefined,
+): Promise<Monitoring> {
+  const archive = await readArchiveStatus(session);
+  const [backup, certificates] = await Promise.all([
+    readBackupStatus(session, archive, limit),
+    readCertificates(session).catch((error: unknown) => warnOfUnreadable(session, 'certificates', error)),
+  ]);
+  return { backup, certificates, ...(archive && { archive }) };
+}
+
+/** Reads the newest restorable backup, and warns if it is overdue. Null if the backups cannot be read. */
+export function readBackupStatus(
+  session: ClusterSession,
+  archive: ArchiveStatus | undefined,
+  limit: BackupLimit | undefined,
+): Promise<Monitoring['backup']> {
+  return readBackupAge(session, archive, limit).catch((error: unknown) =>
+    warnOfUnreadable(session, 'backups', error),
+  );
+}
+
+function warnOfUnreadable({ say }: ClusterSession, what: string, error: unknown): null {
+  say(`warning: cannot read the ${what}: ${errorMessage(error)}`);
+  return null;
+}
+
+async function readBackupAge(
+  session: ClusterSession,
+  archive: ArchiveStatus | undefined,
+  limit: BackupLimit | undefined,
+): Promise<Monitoring['backup']> {
+  const { restorable, ...problem } = await assessBackups(session);
+  if (problem.unrestorable !== undefined) session.say(describeUnrestorable(session, problem.unrestorable));
+  const noun = `${problem.unrestorable === undefined ? '' : 'restorable '}${archive === undefined ? '' : 'snapshot '}backup`;
+  const report = (state: string, ageMs: number | null): boolean => {
+    const isOverdue = limit !== undefined && exceedsLimit(limit, ageMs, archive);
+    session.say(isOverdue ? describeOverdue(session, state, limit) : state);
+    return isOverdue;
+  };
+  if (restorable == null)
+    return {
+      id: null,
+      at: null,
+      ageSeconds: null,
+      isOverdue: report(`there is no ${noun}`, null),
+      ...problem,
+    };
+  const { id, at } = restorable;
+  const ageMs = Math.max(0, session.now().getTime() - Date.parse(at));
+  const isOverdue = report(`the newest ${noun}, ${id}, is ${(ageMs / 3_600_000).toFixed(1)} h old`, ageMs);
+  return { id, at, ageSeconds: Math.floor(ageMs / 1_000), isOverdue, ...problem };
+}
+
+/** `ageMs` is null if there is no backup. */
+function exceedsLimit(
+  { maxAge, isDefault }: BackupLimit,
+  ageMs: number | null,
+  archive: ArchiveStatus | undefined,
+): boolean {
+  // A team that sets a limit and has backups relies on their schedule, so an archive must not hide that it has stopped.
+  const acceptsArchive = isDefault === true || ageMs === null;
+  if (acceptsArchive && archive?.problems.length === 0) return false;
+  return ageMs === null || ageMs > (parseDuration(maxAge) ?? 0);
+}
+
+function describeOverdue(
+  { hints }: ClusterSession,
+  state: string,
+  { maxAge, isDefault }: BackupLimit,
+): string {
+  const limit =
+    isDefault === true ? `production needs one from the last ${maxAge}` : `backup.maxAge is ${maxAge}`;
+  return `warning: ${state}, but ${limit}. To take one: ${hints.other('backup')}`;
+}
+
+async function readCertificates(session: ClusterSession): Promise<Monitoring['certificates']> {
+  const { provisioning, access } = session.release.service;
+  const { nodes, operators } = secretsOf(session);
+  const names = (await nodes.list()).filter(
+    (name) => provisioning?.certificates?.isCertificate(name) ?? true,
+  );
+  const stored = [...(await nodes.read(names))].flatMap(([name, text]) =>
+    (text.match(/-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----/gs) ?? []).map((pem) => ({
+      name,
+      ends: new X509Certificate(pem).validTo,
+    })),
+  );
+  const expiring = access?.neverExpires === true ? undefined : access;
+  const issued = ((await expiring?.list(operators)) ?? []).map(({ name, ends }) => ({
+    name: `access/${name}`,
+    ends,
+  }));
+  return [...stored, ...issued].flatMap(({ name, ends }) =>
+    ends === null ? [] : describeExpiry(name, Date.parse(ends), session.now().getTime()),
+  );
+}

@@ -1,0 +1,8 @@
+import type { ThrowawayOptions } from '../../provisioned/commands/test-create.js';
+import { testUpgrade } from '../../provisioned/commands/test-upgrade.js';
+import type { SessionOptions } from '../../provisioned/session/open-session.js';
+
+/** Runs the test in a new throwaway environment. */
+export function runInAccount(options: SessionOptions, request: ThrowawayOptions): Promise<void> {
+  return testUpgrade(options, request);
+}

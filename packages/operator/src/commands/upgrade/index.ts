@@ -1,0 +1,32 @@
+import type { AdoptedOptions } from '../../adopted/managed-adopted.js';
+import type { Command } from '../command.js';
+import {
+  imageOption,
+  noBackupOption,
+  rolloutOptions,
+  serviceVersionOption,
+  unusedYesOption,
+} from '../options.js';
+
+/** The request of `upgrade`. */
+export interface CommandRequest extends AdoptedOptions {
+  /** False declines the backup before a step that `rollback` cannot undo. */
+  readonly backup?: boolean;
+}
+
+/** The command `upgrade`. */
+export const upgradeCommand: Command<CommandRequest> = {
+  name: 'upgrade',
+  group: 'Change',
+  summary: 'upgrade the cluster to this release, or resume an upgrade',
+  says: { adopted: "replace each node's root volume with a new image, or resume an upgrade" },
+  example: { adopted: '--image ami-0123456789abcdef0' },
+  clusters: ['provisioned', 'adopted'],
+  spellings: ['release', 'adopted'],
+  options: [imageOption, serviceVersionOption, noBackupOption, ...rolloutOptions, unusedYesOption],
+  json: 'result',
+  progress: 'steps',
+  checks: 'required',
+  credentials: 'to-last',
+  load: () => import('./run.js'),
+};

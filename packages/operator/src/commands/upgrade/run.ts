@@ -1,0 +1,24 @@
+import { withManagedAdopted } from '../../adopted/with-managed.js';
+import { upgradeWithBackup } from '../../backup/release-backup.js';
+import { findProjectFolder } from '../../config/project-folder.js';
+import { refuseUnrehearsedUpgrade } from '../../defined/adopted-guard.js';
+import { upgradeCluster } from '../../rollout/upgrade.js';
+import type { OpenAdopted, OpenProvisioned } from '../command.js';
+import type { CommandRequest } from './index.js';
+
+/** Upgrades the cluster to the release, or resumes. */
+export function runProvisioned({ session }: OpenProvisioned, { backup }: CommandRequest): Promise<void> {
+  return upgradeWithBackup({ ...session, backup: backup === false ? false : undefined });
+}
+
+/** Upgrades the cluster to an image, or resumes. */
+export function runAdopted(adopted: OpenAdopted, request: CommandRequest): Promise<void> {
+  const { id: account, region, environment } = adopted.account;
+  return withManagedAdopted(adopted, request, async (managed) => {
+    await refuseUnrehearsedUpgrade(
+      { name: adopted.cluster.name, account, region, image: request.image, managed },
+      { args: [], options: { ...request }, environment, folder: findProjectFolder() },
+    );
+    await upgradeCluster(managed);
+  });
+}

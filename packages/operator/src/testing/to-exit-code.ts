@@ -1,0 +1,14 @@
+import type { ExitCode } from '@moult/service';
+import { CommandStopped, type Output, reportOutcome, stopCodes } from '../program/outcome.js';
+
+/** Ends an operation as the command line does: if it stops before its goal, prints why. Returns the exit code. */
+export async function toExitCode(output: Output, operation: Promise<unknown>): Promise<ExitCode> {
+  try {
+    await operation;
+    return 0;
+  } catch (error) {
+    if (!(error instanceof CommandStopped)) throw error;
+    reportOutcome(output, error.outcome);
+    return stopCodes[error.kind];
+  }
+}

@@ -5,6 +5,7 @@ import { imageStore, Laboratory } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { AdvisedCluster, findNext } from './advised-cluster.js';
 import { ConsulAgent } from './consul-agent.js';
+import { callApi, damage, readRoot } from './consul-servers.js';
 import { loadService } from './load-service.js';
 import { defineSmallCluster } from './small-cluster.js';
 import { TeamFolder } from './team-folder.js';
@@ -33,35 +34,6 @@ async function runOnServer(line: string): Promise<string> {
   return cluster.paste('ssh dev consul-1 -- sh <line.sh');
 }
 
-function callApi(
-  method: string,
-  path: string,
-  token = '$(cat /run/consul/secrets/first-token)',
-): Promise<string> {
-  return lab.root(
-    'consul-1',
-    `echo "X-Consul-Token: ${token}" | curl -sS -H @- -X ${method} http://127.0.0.1:8500/v1/${path}`,
-  );
-}
-
-async function readRoot(): Promise<object> {
-  const { TrustDomain, ActiveRootID } = JSON.parse(await callApi('GET', 'connect/ca/roots')) as Record<
-    string,
-    string
-  >;
-  return { TrustDomain, ActiveRootID };
-}
-
-async function damage(nodes: readonly string[]): Promise<void> {
-  const file = '/var/lib/moult/data/consul/raft/raft.db';
-  const overwrite = `dd if=/dev/urandom of=${file} bs=1M count=1 conv=notrunc status=none`;
-  await Promise.all(
-    nodes.map((node) =>
-      lab.root(node, `systemctl stop consul; ${overwrite}; systemctl start --no-block consul`),
-    ),
-  );
-}
-
 /** Restores the newest backup once, and expects that every running agent works without a restart. Returns the output. */
 async function restoreUnnoticed(line: string, root: object): Promise<string> {
   const processes = await Promise.all(running.map((agent) => agent.readProcess()));
@@ -71,7 +43,7 @@ async function restoreUnnoticed(line: string, root: object): Promise<string> {
   await Promise.all(running.map((agent) => agent.expectToWrite()));
   process.stdout.write(`every agent has written ${String(Date.now() - end)} ms after the restore\n`);
   expect(await Promise.all(running.map((agent) => agent.readProcess()))).toEqual(processes);
-  expect(await readRoot()).toEqual(root);
+  expect(await readRoot(lab)).toEqual(root);
   return said;
 }
 
@@ -98,7 +70,7 @@ afterAll(async () => {
 });
 
 test('settings beside the reserved ones reach the servers', async () => {
-  expect(JSON.parse(await callApi('GET', 'agent/self'))).toMatchObject({
+  expect(JSON.parse(await callApi(lab, 'GET', 'agent/self'))).toMatchObject({
     DebugConfig: { ACLTokenTTL: '11s', RPCHoldTimeout: '8s', ACLDefaultPolicy: 'deny' },
   });
 });
@@ -134,8 +106,8 @@ test(
     const tokens: string[] = [];
     for (const folder of folders) {
       const token = await readFile(join(folder, 'token'), 'utf8');
-      expect(await callApi('PUT', 'kv/secrets/a', token)).toBe('true');
-      expect(await callApi('PUT', 'kv/vault/a', token)).toContain('Permission denied');
+      expect(await callApi(lab, 'PUT', 'kv/secrets/a', token)).toBe('true');
+      expect(await callApi(lab, 'PUT', 'kv/vault/a', token)).toContain('Permission denied');
       const { acl } = JSON.parse(await readFile(join(folder, 'agent.json'), 'utf8')) as {
         acl: { tokens: { agent: string } };
       };
@@ -144,7 +116,7 @@ test(
     expect(new Set(tokens).size).toBe(4);
     await cluster.paste('access dev end vault');
     for (const token of tokens)
-      expect(await callApi('GET', 'acl/token/self', token)).toContain('ACL not found');
+      expect(await callApi(lab, 'GET', 'acl/token/self', token)).toContain('ACL not found');
   },
   stepMs,
 );
@@ -195,9 +167,9 @@ test(
 test(
   'after a rotation of the service mesh CA, agents keep working and access is issued',
   async () => {
-    const before = await readRoot();
+    const before = await readRoot(lab);
     await cluster.paste('renew-certificates dev --mesh-ca');
-    expect(await readRoot()).not.toEqual(before);
+    expect(await readRoot(lab)).not.toEqual(before);
     const agent = await ConsulAgent.launch(lab, 'shipping-1', await issue('access dev issue shipping'));
     await agent.expectToWrite('shipping/probe');
     await Promise.all(running.map((one) => one.expectToWrite()));
@@ -209,13 +181,13 @@ test(
 test(
   'if all servers are damaged, one restore brings the agents back, and hands no lock back silently',
   async () => {
-    const [root, earlier] = [await readRoot(), await first.lock('orders/primary', 'release')];
+    const [root, earlier] = [await readRoot(lab), await first.lock('orders/primary', 'release')];
     const ephemeral = await first.lock('orders/worker', 'delete');
     await cluster.paste('backup dev');
     await first.request('PUT', `session/destroy/${earlier}`);
     await second.lock('orders/primary', 'release');
 
-    await damage(servers);
+    await damage(lab, servers);
     const status = await cluster.awaitCause(servers, 'damaged-data', /damaged/);
     expect(status.said).not.toMatch(/moult (repair|destroy)/);
     const said = await restoreUnnoticed(/^ +npx moult (restore .*)$/m.exec(status.said)?.[1] ?? '', root);
@@ -233,7 +205,7 @@ test(
 test(
   'if all servers are terminated, one restore brings the agents back',
   async () => {
-    const [root, { vpcId }] = [await readRoot(), await lab.describe()];
+    const [root, { vpcId }] = [await readRoot(lab), await lab.describe()];
     const instances = await Promise.all(servers.map((node) => lab.instanceOf(node)));
     await Promise.all(instances.map((id) => removeResource(lab.clients.ec2, { kind: 'instance', id })));
     // The restore creates the servers from the edited definition.
@@ -250,7 +222,7 @@ test(
 test(
   'a recovery whose survivor is behind the backup advises that backup, which needs no destroy',
   async () => {
-    const root = await readRoot();
+    const root = await readRoot(lab);
     await lab.root('consul-3', 'systemctl stop consul');
     await first.expectToWrite();
     await cluster.paste('backup dev');
@@ -273,8 +245,8 @@ test(
     const during = await ConsulAgent.launch(lab, 'orders-5', await issue('access dev issue orders'));
     await during.expectToWrite();
     running.push(during);
-    const root = await readRoot();
-    await damage(servers);
+    const root = await readRoot(lab);
+    await damage(lab, servers);
     await restoreUnnoticed('restore dev', root);
     expect(await cluster.paste('renew-certificates dev --undo')).toContain('need the earlier files');
     await during.expectToWrite();
@@ -286,16 +258,16 @@ test(
   'a CA that is newer than the backup is kept while one server can show it, and is otherwise announced',
   async () => {
     await cluster.paste('renew-certificates dev --mesh-ca');
-    const root = await readRoot();
-    await damage(servers.slice(1));
+    const root = await readRoot(lab);
+    await damage(lab, servers.slice(1));
     await restoreUnnoticed('restore dev', root);
 
-    await damage(servers);
+    await damage(lab, servers);
     expect(await cluster.paste('restore dev', 1)).toMatch(
       /new service mesh CA.*replaced since the backup[^]*confirmation-required/,
     );
     await cluster.paste('restore dev --yes');
-    expect(await readRoot()).not.toEqual(root);
+    expect(await readRoot(lab)).not.toEqual(root);
     await second.machine.root('systemctl stop agent');
     await second.start();
     await second.expectToWrite();

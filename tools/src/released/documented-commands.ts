@@ -59,7 +59,10 @@ export async function findUnknownWords(
     if (!new RegExp(`^ {2}${word}\\s`, 'm').test(subcommands)) return [command.join(' ')];
     help = await readHelp(command);
   }
-  if (/^Commands:$/m.test(help)) return [];
+  return /^Commands:$/m.test(help) ? [] : findUnknownArguments(line, command, help);
+}
+
+function findUnknownArguments(line: CommandLine, command: CommandLine, help: string): readonly string[] {
   // Some commands take a verb after their environment, which the help text of their operands names.
   const verb = verbCommands.includes(command.join(' ')) ? line[command.length + 1] : undefined;
   const operands = /^Arguments:$[^]*?\n\n/m.exec(help)?.[0] ?? '';

@@ -85,7 +85,7 @@ export function addCatalogueCommands(
   explainUnknownCommands(parent, launcher);
   for (const command of catalogue.filter((one) => hasCommand(spelling, one))) {
     const { name, summary, says, example, operands } = command;
-    const added = parent.command(name).description(says?.[spelling] ?? says?.default ?? summary);
+    const added = parent.command(name).description(chooseText(says, spelling) ?? summary);
     if (operand !== undefined) added.argument(operand.is, operand.says);
     if (operands !== undefined) added.argument(operands.are, operands.says);
     for (const option of listOptions(command, spelling)) added.addOption(option);
@@ -93,7 +93,7 @@ export function addCatalogueCommands(
     withConfigFlags(added, settings)
       .addHelpText(
         'after',
-        exampleText(launcher, name, operand?.example ?? '', example?.[spelling] ?? example?.default ?? ''),
+        exampleText(launcher, name, operand?.example ?? '', chooseText(example, spelling) ?? ''),
       )
       .action(() =>
         run({
@@ -104,6 +104,10 @@ export function addCatalogueCommands(
         }),
       );
   }
+}
+
+function chooseText(texts: ClusterCommand['says'], spelling: Spelling): string | undefined {
+  return texts?.[spelling] ?? texts?.default;
 }
 
 function listOptions({ options, json, progress }: ClusterCommand, spelling: Spelling): readonly Option[] {

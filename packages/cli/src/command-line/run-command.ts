@@ -69,10 +69,10 @@ function refuseSwappedWords(
   args: readonly string[],
   all: readonly ClusterDefinition[],
 ): void {
-  const isEnvironment = (word: unknown): word is string =>
+  const isEnvironment = (word: unknown): boolean =>
     typeof word === 'string' && all.some(({ environments }) => Object.hasOwn(environments, word));
   const environment = Object.values(operands).flat().find(isEnvironment);
-  if (environment === undefined || isEnvironment(target)) return;
+  if (typeof environment !== 'string' || isEnvironment(target)) return;
   const [name = '', ...rest] = args.toSpliced(args.indexOf(environment), 1);
   const next = ['npx moult', ...[name, environment, ...rest].map(shellWord)].join(' ');
   throw CommandFailed.of('invalid-input', 1, `The environment comes before ${target}.`, next);

@@ -231,7 +231,7 @@ function buildReleaseCreator(given: ClusterSession, { manifest }: Restorable): C
     ...(!manifest.requiresLogin && { release }),
     isRestoreTarget: true,
   };
-  return { session, create: async () => void (await create(session)) };
+  return { session, create: () => create(session).then(() => undefined) };
 }
 
 /** Checks the cluster again under the lease, and runs the restore's stages. Returns the service's warnings. */

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { keys } from '../definition/strict-keys.js';
+import { keys } from '../program/strict-keys.js';
 import type { CheckOptions } from '../config/define-cluster.js';
 
 /** The days of a maintenance window, in the order of `Date.getUTCDay`. */

@@ -80,6 +80,7 @@ export function createClusterCommands(caller: ClusterCaller): ClusterCommands {
 }
 
 const selectResult = <Result>({ result }: Execution<Result>): Result => result;
+const selectNothing = (): void => undefined;
 const selectChanges = ({ changes }: Execution<unknown>): ChangeResult => changes;
 
 function createChangeMethods(
@@ -179,15 +180,15 @@ function createDataMethods(
         .result as IssuedAccess,
     listAccess: async (options) =>
       (await run(accessCommand, { ...options, what: ['list'] })).result as AccessGrant[],
-    revokeAccess: async (name, options) =>
-      void (await run(accessCommand, { ...options, what: ['end', name] })),
-    enableAuthentication: async (options) =>
-      void (await run(accessCommand, { ...options, what: ['enable'] })),
+    revokeAccess: (name, options) =>
+      run(accessCommand, { ...options, what: ['end', name] }).then(selectNothing),
+    enableAuthentication: (options) =>
+      run(accessCommand, { ...options, what: ['enable'] }).then(selectNothing),
     backup: async (options = {}) => (await run(backupCommand, options)).result as ClusterBackup,
     listBackups: async (options) =>
       (await run(backupCommand, { ...options, what: ['list'] })).result as readonly ClusterBackup[],
-    deleteBackup: async (id, options) =>
-      void (await run(backupCommand, { ...options, what: ['delete', id] })),
+    deleteBackup: (id, options) =>
+      run(backupCommand, { ...options, what: ['delete', id] }).then(selectNothing),
     restore: (id, options) => run(restoreCommand, { ...options, id }).then(selectResult),
     restoreFromSurvivor: (id, options) =>
       run(restoreCommand, { ...options, id, fromSurvivor: true }).then(selectResult),

@@ -41,7 +41,7 @@ export function requireAdoptedAs(cluster: DefinedCluster, { account, cluster: re
 }
 
 /** The change that upgrades an adopted cluster to the definition's image. `managed` must target that image. */
-export function adoptedChange(cluster: DefinedCluster, adopted: Adopted, managed: ManagedCluster): Change {
+function adoptedChange(cluster: DefinedCluster, adopted: Adopted, managed: ManagedCluster): Change {
   const { account, cluster: record } = adopted;
   const { definition, service } = cluster;
   const image = definition.image.id ?? '';

@@ -17,7 +17,7 @@ import { type ClusterTarget, resolveAccess, resolveCluster } from '../definition
 import type { ResolvedCluster } from '../definition/resolved.js';
 import { accessSettings, settingsOf } from '../definition/settings.js';
 import type { CommandHints } from '../render/command-hints.js';
-import { findNearest } from '../render/nearest.js';
+import { findNearest } from '../program/nearest.js';
 import { emptyObservation } from '../rollout/members.js';
 import { findDatabaseProblems } from './cluster-settings.js';
 import { type CommandLine, definedHints } from './hints.js';

@@ -36,7 +36,9 @@ export async function adoptedScenario(userData: string, answers: AwsAnswers = {}
     DescribeImagesCommand: {},
     ...answers,
   }).session;
-  const account = { ...adoptedAccount(), clients, folder };
+  // The clock must advance, because the names of two runs in one second differ only in a short random suffix.
+  const now = (): Date => new Date(scenario.world.time.now);
+  const account = { ...adoptedAccount(), clients, folder, now };
   const { ports } = scenario.hands();
   const stopped: string[] = [];
   const guests: Ports['guests'] = {

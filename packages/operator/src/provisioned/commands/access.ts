@@ -25,7 +25,7 @@ import { admitSession } from '../session/admit-session.js';
 import { withClusterLease } from '../stack/with-cluster-lease.js';
 
 /** New credentials, as the contents of their files. */
-export type IssuedCredentials = AccessIssued['grant'] & Pick<AccessIssued, 'addresses' | 'files'>;
+type IssuedCredentials = AccessIssued['grant'] & Pick<AccessIssued, 'addresses' | 'files'>;
 
 /** The result of `access`: the credentials of `issue` unless they were written to files, or the grants of `list`. */
 export type AccessResult = IssuedCredentials | readonly AccessIssued['grant'][] | undefined;

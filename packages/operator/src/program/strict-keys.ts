@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { findNearest } from '../render/nearest.js';
+import { findNearest } from './nearest.js';
 
 /** An object whose unknown keys are reported with their nearest matches, or else with all known keys. */
 export function keys<Shape extends z.ZodRawShape>(shape: Shape): z.ZodObject<Shape, z.core.$strict> {

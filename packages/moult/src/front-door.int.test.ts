@@ -49,6 +49,16 @@ test.each([['apply'], ['infra-v2', 'rollback']])(
   60_000,
 );
 
+test('help all has headings, and mentions passwords', () => {
+  expect(moult('help', 'all').stdout).toMatch(/\nData and credentials:\n[^]*renew-certificates .*passwords/);
+});
+
+test.each([['destry'], ['help', 'destry']])('%s fails, and suggests no destructive command', (...args) => {
+  const { status, stderr } = moult(...args);
+  expect([status, stderr]).toEqual([1, expect.stringContaining("unknown command 'destry'")]);
+  expect(stderr).not.toContain('destroy');
+});
+
 test('upgrade points to apply', () => {
   expect(moult('upgrade', 'prod')).toMatchObject({
     status: 1,
@@ -62,6 +72,7 @@ test.each([
   ['moult finalize pr', ['prod']],
   ['moult apply pr', ['prod']],
   ['moult apply prod --sk', ['--skip-rehearsal']],
+  ['moult infra-v2 sw', ['switchover', 'sweep']],
   ['moult infra-v2 upg', ['upgrade']],
   ['moult init po', ['postgres']],
 ])(

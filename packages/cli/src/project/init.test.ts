@@ -152,3 +152,18 @@ test('keys that a service does not support are refused', async () => {
     /service.extensions: is not supported[^]*service.upgradeFrom: is not supported[^]*image.debian: must be 12 or 13/,
   );
 });
+
+test.each([
+  ['postgresql', {}, 'moult init postgres?'],
+  ['mongo', {}, 'moult init mongodb?'],
+  ['postgres', { serviceVersion: '17' }, 'must be an exact release of 15'],
+])('init %s with %j names the remedy', async (service, options, remedy) => {
+  await expect(init(invocation(await emptyFolder(), options), service)).rejects.toThrow(remedy);
+});
+
+test('a version without its patch level is refused for every service', async () => {
+  for (const name of names)
+    await expect(init(invocation(await emptyFolder(), { serviceVersion: '3' }), name)).rejects.toThrow(
+      'service.version: must be an exact',
+    );
+});

@@ -7,6 +7,7 @@ import { AdvisedCluster, findNext } from './advised-cluster.js';
 import { ConsulAgent } from './consul-agent.js';
 import { callApi, damage, readRoot } from './consul-servers.js';
 import { loadService } from './load-service.js';
+import { loseNode } from './lose-node.js';
 import { defineSmallCluster } from './small-cluster.js';
 import { TeamFolder } from './team-folder.js';
 
@@ -226,8 +227,7 @@ test(
     await lab.root('consul-3', 'systemctl stop consul');
     await first.expectToWrite();
     await cluster.paste('backup dev');
-    const lost = 'systemctl stop consul; rm -r /var/lib/moult/data/consul/raft';
-    await Promise.all(servers.slice(0, 2).map((node) => lab.root(node, lost)));
+    await Promise.all(servers.slice(0, 2).map((node) => loseNode(lab, node)));
     const said = await cluster.paste('restore dev --from-survivor --yes', 3);
     const [, abandon = '', restore = ''] =
       /To use a backup: npx moult (.+?), then npx moult (.+)$/m.exec(said) ?? [];

@@ -1,9 +1,9 @@
-import { removeResource } from '@moult/aws/internal';
 import { etcd } from '@moult/etcd-probe/service';
 import { imageStore, Laboratory } from '@moult/laboratory';
 import { clusterValues } from '@moult/operator/internal';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { defineSmallCluster } from './small-cluster.js';
+import { loseNode } from './lose-node.js';
 import { TeamFolder } from './team-folder.js';
 
 // The tests in this file share a cluster, and run in order.
@@ -44,12 +44,6 @@ async function findMissing(values: ReadonlyMap<string, string>): Promise<readonl
   return await clusterValues(etcd, opened.reach).missing(values);
 }
 
-async function loseNode(node: string): Promise<void> {
-  const volume = (await lab.volumes())[node] ?? '';
-  await removeResource(lab.clients.ec2, { kind: 'instance', id: await lab.instanceOf(node) });
-  await removeResource(lab.clients.ec2, { kind: 'volume', id: volume });
-}
-
 test('etcd is created with late metadata', async () => {
   await runWithLag('apply dev --yes');
   await write(kept);
@@ -57,7 +51,7 @@ test('etcd is created with late metadata', async () => {
 });
 
 test('a member is rebuilt on a new volume with late metadata', async () => {
-  await loseNode('etcd-2');
+  await loseNode(lab, 'etcd-2');
   await runWithLag('replace dev etcd-2 --yes');
   expect(await findMissing(kept)).toEqual([]);
 });
@@ -65,7 +59,7 @@ test('a member is rebuilt on a new volume with late metadata', async () => {
 test('a backup is restored with late metadata, also to a new instance and volume', async () => {
   await team.moult('backup dev');
   await write(later);
-  await loseNode('etcd-3');
+  await loseNode(lab, 'etcd-3');
   await runWithLag('restore dev --yes');
   expect(await findMissing(kept)).toEqual([]);
   expect(await findMissing(later)).toHaveLength(3);

@@ -4,17 +4,9 @@ export { verifyBucketOwner } from './account/state-bucket.js';
 export { sshRoute, type SshRouteRequest } from './account/ssh-route.js';
 export { adopt, checkBeforeMove } from './adopted/adopt.js';
 export { hintsFor } from './adopted/adopted-command-hints.js';
-export { checkImage } from './adopted/check-image.js';
-export { chooseAdoptedImage } from './adopted/choose-image.js';
 export { type Account, withAccount } from './adopted/cluster/account.js';
-export type { AdoptedCluster } from './adopted/cluster/record.js';
-export { withSavedRoute } from './adopted/cluster/saved-route.js';
 export { loadAdoptableService, type ServiceEntry } from './adopted/cluster/services.js';
-export { readAdoptedCluster, releaseAdopted } from './adopted/commands.js';
-export { connectAdopted } from './adopted/connect-adopted.js';
-export { runRecordsOf } from './adopted/managed-adopted.js';
 export { moveRootData } from './adopted/move-root-data.js';
-export { buildAdoptedPolicy } from './adopted/policy-for.js';
 export { surveyCluster } from './adopted/survey/survey-cluster.js';
 export { readTerraformState, type TerraformInstances } from './adopted/survey/terraform-state.js';
 export type { Config } from './config/config.js';
@@ -29,22 +21,13 @@ export { findingLines } from './adopted/survey/finding.js';
 export { printJson, say } from './program/say.js';
 export { manageAccess } from './provisioned/commands/access.js';
 export { listClusterResources, resourceLines } from './provisioned/commands/cluster-resources.js';
-export { connect } from './provisioned/commands/connect.js';
-export { destroy } from './provisioned/commands/destroy.js';
-export { policyToPrint } from './program/policy-parts.js';
 export { preflight } from './provisioned/commands/preflight.js';
 export { removeEnvironment } from './provisioned/commands/remove-environment.js';
 export { upgradeWithBackup } from './backup/release-backup.js';
 export { create } from './provisioned/commands/create.js';
 export { rollback } from './provisioned/commands/operate.js';
-export { type ClusterSession, recordsOf } from './provisioned/session/cluster-session.js';
-export { abandonRestore } from './backup/abandon-restore.js';
-export { restore } from './backup/restore.js';
-export { renewCertificates } from './provisioned/commands/renew-certificates.js';
+export { type ClusterSession } from './provisioned/session/cluster-session.js';
 export { setUpAccount } from './provisioned/commands/setup.js';
-export { sweepAll } from './provisioned/commands/sweep.js';
-export { testCreate } from './provisioned/commands/test-create.js';
-export { testUpgrade } from './provisioned/commands/test-upgrade.js';
 export {
   type KeptEnvironment,
   openThrowaway,
@@ -66,22 +49,12 @@ export { findTerraform } from './provisioned/terraform/find-terraform.js';
 export { Terraform } from './provisioned/terraform/terraform.js';
 export { readToolVersions } from './provisioned/terraform/tool-versions.js';
 export { type CommandHints, commandHints } from './render/command-hints.js';
-export { describeRunEnd } from './render/describe-run-end.js';
 export { leadershipOf } from './render/leadership.js';
 export { printedPlan } from './render/plan-lines.js';
 export { shellWord } from './render/shell-word.js';
 export { withAppliedChanges } from './report/applied-changes.js';
 export { machineDescription } from './report/environment.js';
-export { controlRun } from './rollout/control-run.js';
-export { finalizeCluster } from './rollout/finalize.js';
-export { switchOverAdopted } from './switchover/switchover-commands.js';
-export { printJournal, type JournalOptions } from './rollout/journal.js';
-export type { ManagedCluster } from './rollout/managed-cluster.js';
 export { clusterValues, emptyObservation } from './rollout/members.js';
-export { planCluster } from './rollout/plan.js';
-export { rollBackCluster } from './rollout/rollback.js';
-export { printClusterStatus } from './rollout/status.js';
-export { upgradeCluster } from './rollout/upgrade.js';
 export type { ClusterDefinition } from './config/define-cluster.js';
 export { checkDefinition, loadClusters, selectCluster, selectClusters } from './definition/load.js';
 export { findDescriptionDigest } from './defined/rehearsal-gate.js';
@@ -103,7 +76,6 @@ export {
   resolveDefinedCluster,
   definedConfig,
   type DefinedInvocation,
-  locateCluster,
 } from './defined/context.js';
 export { toDeployment as definedRelease } from './defined/defined-release.js';
 export { compareGuestScripts } from './defined/guest-scripts.js';
@@ -118,8 +90,6 @@ export { buildFromScript } from './build/build-from-script.js';
 export { buildImages } from './build/build-images.js';
 export { prepareForBackup } from './backup/initial-size.js';
 export { differences } from './definition/differences.js';
-export { refuseUnrehearsedUpgrade, withDefinedChecks } from './defined/adopted-guard.js';
 export { findMixedEdits, refusedEdits } from './defined/change-notes.js';
-export { replace } from './provisioned/commands/replace.js';
 export { observeCurrentRun } from './operations/current-run.js';
 export { decryptSnapshot } from './backup/decrypt-snapshot.js';

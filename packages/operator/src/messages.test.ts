@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { memberFindings } from './adopted/survey/ask-members.js';
 import { confirmer } from './program/confirm.js';
 import { commandHints } from './render/command-hints.js';
-import { describeRunEnd } from './render/describe-run-end.js';
+import { explainRunEnd } from './render/describe-run-end.js';
 import type { Situation } from './rollout/situation.js';
 import { adoptable } from './testing/adopted-account.js';
 import { decideOn } from './testing/decide-on.js';
@@ -18,7 +18,7 @@ test.each<[RunEnd, string]>([
   [{ kind: 'interrupted', at: 'now' }, 'stopped immediately; the journal is complete.'],
   [{ kind: 'finished', outcome: 'aborted', left: [] }, 'aborted: the run left no node out.'],
 ])('the end of a run %j says what state the cluster is in', (end, sentence) => {
-  expect(describeRunEnd(end, hints, 'rollback').lines[0]).toBe(sentence);
+  expect(explainRunEnd(end, hints, 'rollback').lines[0]).toBe(sentence);
 });
 
 test.each([

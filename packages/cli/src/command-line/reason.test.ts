@@ -1,28 +1,9 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { RunEnd } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
-import { commandHints, describeRunEnd } from '@moult/operator/internal';
-import { parseReasons, type Reason, reasonCodes } from '@moult/service';
+import { parseReasons, reasonCodes } from '@moult/service';
 
 const root = join(import.meta.dirname, '../../../..');
-
-test.each<[RunEnd, readonly Reason[]]>([
-  [{ kind: 'finished', outcome: 'done', left: [] }, []],
-  [{ kind: 'finished', outcome: 'aborted', left: [] }, ['aborted']],
-  [{ kind: 'finished', outcome: 'aborted', left: ['kv-1'] }, ['aborted', 'aborted-incomplete']],
-  [{ kind: 'interrupted', at: 'safe-point' }, ['interrupted', 'stopped-at-safe-point']],
-  [{ kind: 'interrupted', at: 'now' }, ['interrupted', 'stopped-at-once']],
-  [{ kind: 'paused', because: 'lunch' }, ['paused']],
-  [{ kind: 'busy', by: 'ada', until: 0 }, ['busy']],
-  [{ kind: 'overtaken', by: 'ada' }, ['overtaken']],
-  [{ kind: 'other-plan', hash: 'abc' }, ['other-plan']],
-  [{ kind: 'blind', because: 'timeout' }, ['blind']],
-])('the end of a run %j has the codes %j, and the next command stays last', (end, reasons) => {
-  const { lines } = describeRunEnd(end, commandHints('infra-v2', 'upgrade', 'nx'), 'rollback');
-  expect(parseReasons(lines.join('\n'))).toEqual(reasons);
-  expect(lines.at(-1)?.startsWith('next: ')).toBe(reasons.length > 0);
-});
 
 test('only whole lines with a known code are parsed', () => {
   expect(parseReasons('reason: busy\n  reason: paused\nreason: newer-code\nthe reason: blind\n')).toEqual([

@@ -8,12 +8,13 @@ import { createCluster, lock, problem } from '../testing/troubled-cluster.js';
 import { runUntil } from '../testing/unfinished-operations.js';
 import { adviseOnProblem } from './remedies.js';
 
-test("a remedy for a cluster without the command ssh is printed for the node's own shell", () => {
+test('a remedy for an adopted cluster runs through its own ssh command', () => {
   const hints = hintsFor('own', { options: {}, args: [], environment: {} });
   const command = { via: 'ssh', words: ['sudo mv a b && sudo systemctl restart kv'] } as const;
   const remedy = { instruction: 'Move the file.', command };
   expect(adviseOnProblem(hints, 'kv-2', { ...problem('blocked'), remedy })).toEqual({
-    sentence: 'kv-2: Move the file. Run on its machine: sudo mv a b && sudo systemctl restart kv',
+    sentence: 'kv-2: Move the file.',
+    next: "npx moult cluster ssh own kv-2 -- 'sudo mv a b && sudo systemctl restart kv'",
     cure: 'in-place',
   });
 });

@@ -49,17 +49,15 @@ export function adviseGrowth(hints: CommandHints, seen: Observation): Advice | n
 
 /** The advice for a member's problem, other than a new instance or a larger volume. Pure. */
 export function adviseOnProblem(hints: CommandHints, node: string, { kind, remedy }: MemberProblem): Advice {
-  // Only a defined cluster has the commands `logs` and `ssh`.
-  const isDefined = hints.setting !== undefined;
-  const logs = isDefined ? hints.other('logs', `${node} --since 15m`) : undefined;
   if (remedy?.command !== undefined) {
     const { via, words } = remedy.command;
     const [sentence, line] = [`${node}: ${remedy.instruction}`, words.map(shellWord).join(' ')];
-    if (via === 'connect') return { sentence, next: hints.other(via, `-- ${line}`), cure: 'in-place' };
     // The words of `ssh` are joined into one line for the node's shell.
-    return isDefined
-      ? { sentence, next: hints.other(via, `${node} -- ${line}`), cure: 'in-place' }
-      : { sentence: `${sentence} Run on its machine: ${words.join(' ')}`, cure: 'in-place' };
+    return {
+      sentence,
+      next: hints.other(via, via === 'connect' ? `-- ${line}` : `${node} -- ${line}`),
+      cure: 'in-place',
+    };
   }
   if (kind === 'catching-up')
     return {
@@ -69,7 +67,7 @@ export function adviseOnProblem(hints: CommandHints, node: string, { kind, remed
   const instruction = remedy?.instruction ?? describeInspection(kind, hints.other('replace', node));
   return {
     sentence: `${node}: ${instruction}`,
-    next: logs,
+    next: hints.other('logs', `${node} --since 15m`),
     cure: kind === 'no-quorum' ? 'wait' : 'inspect',
   };
 }

@@ -10,14 +10,7 @@ import { approvalName } from '../checks/approval.js';
 import { reasonPlaceholder, type CommandHints } from './command-hints.js';
 import { renameRolesInMessage, type RoleNames } from './role-names.js';
 import type { Reason } from '@moult/service';
-import { CommandStopped, formatOutcome, type Outcome } from '../program/outcome.js';
-
-/** The final lines and the exit code of a run. */
-export interface RunEnding {
-  readonly lines: readonly string[];
-  /** The exit code: 0 for success, 1 for a bug, 3 if an operator must act, 130 after a safe interruption. */
-  readonly exitCode: 0 | 1 | 3 | 130;
-}
+import { CommandStopped, type Outcome } from '../program/outcome.js';
 
 interface EndContext {
   readonly entries?: readonly Entry[];
@@ -39,39 +32,18 @@ export function isDone(end: RunEnd): boolean {
   return end.kind === 'finished' && end.outcome === 'done';
 }
 
-/**
- * Describes how a run ended. `hints` formats the next command; `recoveryHint` is the command that follows an abort;
- * `entries` is the run's journal. Pure.
- */
-export function describeRunEnd(
-  end: RunEnd,
-  hints: CommandHints,
-  recoveryHint: string,
-  context: EndContext = {},
-): RunEnding {
-  return {
-    lines: formatOutcome(explainRunEnd(end, hints, recoveryHint, context)),
-    exitCode: chooseExitCode(end),
-  };
-}
-
-/** Like {@link describeRunEnd}, with the reasons and the commands as values. Pure. */
+/** Describes how a run ended. `recoveryHint` is the command that follows an abort, and `entries` the run's journal. Pure. */
 export function explainRunEnd(
   end: RunEnd,
   hints: CommandHints,
   recoveryHint: string,
-  { entries = [], roles }: EndContext,
+  { entries = [], roles }: EndContext = {},
 ): Outcome {
   const commands = suggestCommands(end, hints, recoveryHint);
   const [lines, reasons] = [describeInWords(end, roles), listReasons(end)];
   return end.kind === 'halted' && isResumedInVain(end.halt, entries)
     ? { lines: [...lines, decision], reasons, also: commands }
     : { lines, reasons, next: commands[0], also: commands.slice(1) };
-}
-
-function chooseExitCode(end: RunEnd): RunEnding['exitCode'] {
-  if (isDone(end)) return 0;
-  return end.kind === 'interrupted' ? 130 : 3;
 }
 
 /** Warns of the service's calls that a run has not undone, with the values from before them. Pure. */

@@ -1,7 +1,8 @@
 import type { RunEnd, RunEvent } from '@moult/rolling-upgrade/internal';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { describe, expect, test } from 'vitest';
-import { describeRunEnd } from './describe-run-end.js';
+import { formatOutcome, stopCodes } from '../program/outcome.js';
+import { createRunStop, explainRunEnd, isDone } from './describe-run-end.js';
 import { commandHints } from './command-hints.js';
 import { linesFor, nothingShown, type Shown } from './run-lines.js';
 
@@ -24,14 +25,14 @@ async function upgrade(scenario: Scenario): Promise<{ events: RunEvent[]; end: R
   return { events, end };
 }
 
+const formatEnd = (end: RunEnd) => formatOutcome(explainRunEnd(end, hints, hints.other('rollback')));
+
 describe('the output of a run', () => {
   test('has a line per step, with its duration and evidence', async () => {
     const { events, end } = await upgrade(new Scenario({ seed: 7, nodes: 3 }));
-    const text = [...shownBy(events), ...describeRunEnd(end, hints, hints.other('rollback')).lines, ''].join(
-      '\n',
-    );
+    const text = [...shownBy(events), ...formatEnd(end), ''].join('\n');
     await expect(text).toMatchFileSnapshot('__golden__/upgrade-of-three.transcript.txt');
-    expect(describeRunEnd(end, hints, hints.other('rollback')).exitCode).toBe(0);
+    expect(isDone(end)).toBe(true);
   });
 
   test('omits the idle steps of a creation', async () => {
@@ -98,7 +99,7 @@ describe('the end of a run', () => {
   } as const;
 
   test('a halt shows the node, the step, the evidence, the safe state and the next command', () => {
-    expect(describeRunEnd({ kind: 'halted', halt }, hints, hints.other('rollback')).lines).toEqual([
+    expect(formatEnd({ kind: 'halted', halt })).toEqual([
       'halted at consul-2 prove: prove did not finish within 15 min',
       '  seen: voters: 2 of 3 are voters',
       '        voters = consul-1, consul-3',
@@ -118,8 +119,7 @@ describe('the end of a run', () => {
     const scenario = new Scenario({ seed: 2, nodes: 3 });
     scenario.world.service.sickImages.add('ami-2');
     const { end } = await upgrade(scenario);
-    const { lines, exitCode } = describeRunEnd(end, hints, hints.other('rollback'));
-    expect(exitCode).toBe(3);
+    const lines = formatEnd(end);
     expect(lines.filter((line) => line.startsWith('next: '))).toEqual(['next: npx nx run infra-v2:rollback']);
     expect(lines.filter((line) => line.startsWith('also: '))).toEqual([
       'also: npx nx run infra-v2:resume -- --because "…"',
@@ -141,17 +141,12 @@ describe('the end of a run', () => {
     [{ kind: 'other-plan', hash: 'abc' }, 3],
     [{ kind: 'blind', because: 'S3 does not answer' }, 3],
   ])('%j ends with its own exit code and, unless all is done, a next step', (end, code) => {
-    const { exitCode, lines } = describeRunEnd(end, hints, hints.other('rollback'));
-    expect(exitCode).toBe(code);
-    if (code !== 0) expect(lines.join('\n')).toContain('next: npx nx run infra-v2:');
+    expect(isDone(end) ? 0 : stopCodes[createRunStop({ hints }, end, '').kind]).toBe(code);
+    if (code !== 0) expect(formatEnd(end).join('\n')).toContain('next: npx nx run infra-v2:');
   });
 
   test('a lease that expired without a known successor does not rule out a takeover', () => {
-    const [line = ''] = describeRunEnd(
-      { kind: 'overtaken', by: 'nobody' },
-      hints,
-      hints.other('rollback'),
-    ).lines;
+    const [line = ''] = formatEnd({ kind: 'overtaken', by: 'nobody' });
     expect(line).toBe(
       'the lease has expired, and another run may have taken over; this command has changed nothing since.',
     );

@@ -43,7 +43,7 @@ function slowTests(projectRoot: string, include: string): ViteUserConfig {
       // Tests wait for the lines of single steps. Released commits ignore this variable, but would reject a flag.
       env: { MOULT_VERBOSE: '1' },
       // The test runner starts one process per file. With this cache, they do not all transform the workspace again.
-      experimental: { fsModuleCache: true },
+      fsModuleCache: true,
       // Only a test that hangs takes this long, even on a busy host.
       testTimeout: 900_000,
       hookTimeout: 900_000,

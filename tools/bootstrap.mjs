@@ -24,13 +24,12 @@ const rest = spawnSync(
 );
 process.exit(rest.status ?? 1);
 
-/** Exits unless the Node.js version is one that every tool in the lock file supports: ^20.19 || ^22.13 || >=24. */
+/** Exits unless the Node.js version is one that `engines` in package.json allows. */
 function requireNode() {
-  const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-  if (major >= 24 || (major === 22 && minor >= 13) || (major === 20 && minor >= 19)) return;
+  if (Number.parseInt(process.versions.node, 10) >= 26) return;
   stop(
-    `Node.js ${process.versions.node} is not supported: Moult's tools need 20.19, 22.13, or 24 and newer.`,
-    'nvm install 22   (or any installer from nodejs.org)',
+    `Node.js ${process.versions.node} is not supported: Moult needs 26 or newer.`,
+    'nvm install 26   (or any installer from nodejs.org)',
   );
 }
 

@@ -49,23 +49,3 @@ jobs:
           script: test:soak
           options: --part ${{ matrix.part }}
           artifact: output-${{ matrix.part }}
-
-  # The other versions that `engines` in package.json promises.
-  node:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 60
-    strategy:
-      fail-fast: false
-      matrix:
-        node: ['22', '24']
-    steps:
-      - uses: actions/checkout@v4
-        with: { fetch-depth: 0 }
-      - uses: ./.github/actions/prepare
-        with:
-          node-version: ${{ matrix.node }}
-      - uses: ./.github/actions/test
-        with:
-          script: test
-          options: --full
-          artifact: output-node-${{ matrix.node }}

@@ -7,7 +7,6 @@ import { parseFinalReads } from '@moult/history-checker/internal';
 import { parseReport } from '@moult/report';
 import { headlineOf, type ImageFacts, type RunReport } from '@moult/report/internal';
 import { phrases } from '@moult/laboratory';
-import { onSignals } from '@moult/operator/internal';
 import {
   type JudgedResult,
   loadRehearsal,
@@ -18,6 +17,7 @@ import {
   verdictLines,
 } from '@moult/rehearsal';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { onSignals } from '@moult/cli/internal/output';
 import { openPage } from './test-support/open-page.js';
 
 const consul = await loadRehearsal('consul');

@@ -1,9 +1,6 @@
 name: prepare
 description: Installs Node.js and the npm packages, and restores the caches that the tests use.
 inputs:
-  node-version:
-    description: Overrides the version in .nvmrc.
-    default: ''
   part:
     description: The part of a matrix, so that each part has a cache of its own.
     default: ''
@@ -12,8 +9,7 @@ runs:
   steps:
     - uses: actions/setup-node@v4
       with:
-        node-version: ${{ inputs.node-version }}
-        node-version-file: ${{ inputs.node-version == '' && '.nvmrc' || '' }}
+        node-version-file: .nvmrc
         cache: npm
     # Installed as the runner's user, because npm under sudo would not use the cache of setup-node.
     - run: npm ci --ignore-scripts

@@ -25,6 +25,7 @@ import {
   limitToOneStep,
 } from '@moult/rehearsal';
 import { imageProvider } from './image-provider.js';
+import { processFrontend } from '@moult/cli/internal/output';
 
 /** The service to measure, and the local cloud to measure it on. */
 export interface KilledLeaderOptions {
@@ -62,6 +63,7 @@ export async function compareWithKilledLeader(options: KilledLeaderOptions): Pro
   await provideImages(options);
   const throwaway = await openThrowaway(
     {
+      frontend: processFrontend(),
       config: configOf({ cloud: 'local', region, nodes: 3, strategy: 'swap' }, {}, service),
       release: service.from,
       cloud: place.access,

@@ -32,6 +32,7 @@ import { prepare2016 } from './procedure-2016.js';
 import type { Measurement, ProcedureName } from './rows.js';
 import { splitOf } from './split.js';
 import { outOf, turnLines, turnOf } from './turn.js';
+import { processFrontend } from '@moult/cli/internal/output';
 
 /** The inputs for measuring one rolling upgrade. */
 export interface MeasureParts {
@@ -67,6 +68,7 @@ export async function measure(
   };
   const throwaway = await openThrowaway(
     {
+      frontend: processFrontend(),
       config,
       release: service.from,
       cloud: place.access,

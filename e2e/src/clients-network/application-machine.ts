@@ -6,6 +6,9 @@ import { workspace } from '@moult/rehearsal';
 import { execa } from 'execa';
 import { z } from 'zod';
 
+/** Node.js needs this library, which the machine images lack. */
+const libatomic = '/usr/lib/x86_64-linux-gnu/libatomic.so.1';
+
 /** The application's folder on its instance. */
 const home = '/srv/orders';
 
@@ -43,6 +46,7 @@ export class ApplicationMachine {
   /** Installs Node.js, the library and the program, and starts the program. `files` are its configuration files. */
   async start(service: keyof typeof libraries, files: Readonly<Record<string, string>>): Promise<void> {
     await this.#place('/usr/local/bin/node', await readFile(process.execPath), 0o755);
+    await this.#place(libatomic, await readFile(libatomic), 0o644);
     await this.#place(`${home}/library.tar`, await packed(libraries[service]), 0o644);
     await this.run(`tar -xf ${home}/library.tar -C ${home}`);
     await this.#give({

@@ -27,6 +27,7 @@ import { createMemoryHost } from '@moult/local-cloud/internal';
 import { buildImages, imageIdentity } from '@moult/operator/internal';
 import { workspace } from '@moult/rehearsal';
 import { expect, onTestFinished, test } from 'vitest';
+import { processFrontend } from '@moult/cli/internal/output';
 
 // The most nodes and tags that a definition may have, with the longest names. Instances exist only in memory, so no member ever starts.
 const [cluster, environment] = ['c'.repeat(20), 'e'.repeat(24)];
@@ -56,11 +57,18 @@ async function pinImage(cloud: LocalCloud, { ec2, ec2Reads }: Clients, folder: s
   });
   const InstanceId = (await ec2.send(launch)).Instances?.[0]?.InstanceId ?? '';
   await cloud.idle();
-  const context = { say: () => undefined, signal: new AbortController().signal, now: () => new Date() };
+  const frontend = processFrontend();
+  const context = {
+    frontend,
+    say: () => undefined,
+    signal: new AbortController().signal,
+    now: () => new Date(),
+  };
   await buildImages({
     invocation: { args: [], options: {}, environment: cloud.env, services: builtInServices, folder },
     environment,
     say: context.say,
+    frontend,
     open: () =>
       Promise.resolve({
         ...context,

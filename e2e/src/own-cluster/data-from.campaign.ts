@@ -65,7 +65,7 @@ class Rehearsal implements AsyncDisposable {
   /** Waits until the upgrade has saved a snapshot of the data on this machine, and returns the rehearsal's folder. */
   async snapshotSaved(): Promise<string> {
     for (;;) {
-      expect(this.child.exitCode, this.said).toBeNull();
+      expect(this.child.nodeChildProcess.exitCode, this.said).toBeNull();
       const folder = `/work/${this.environment}/${cluster}/snapshots/`;
       const file = (await filesBelow(reports).catch(() => [])).find((one) => one.includes(folder));
       if (file !== undefined) return file.slice(0, file.indexOf(folder));

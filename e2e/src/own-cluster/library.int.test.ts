@@ -15,7 +15,7 @@ test("the manual's program compiles against the packed package, and runs a clust
   const compile = async (text: string) => {
     await team.write('upgrade.mts', text);
     const node = ['--types', 'node', '--typeRoots', join(root, 'node_modules/@types')];
-    const options = ['--strict', '--module', 'nodenext', '--target', 'es2022', ...node];
+    const options = ['--strict', '--module', 'nodenext', '--target', 'es2025', ...node];
     return team.run(
       process.execPath,
       join(root, 'node_modules/typescript/bin/tsc'),

@@ -23,7 +23,8 @@ async function startCloud(team: TeamFolder, commands: string): Promise<AsyncDisp
   const options = { cwd: team.path, env: { PATH, HOME }, extendEnv: false, detached: true, reject: false };
   const cloud = execa('bash', ['-c', commands], { ...options, stdin: 'ignore' });
   const stop = async () => {
-    if (cloud.pid !== undefined && cloud.exitCode === null) process.kill(-cloud.pid, 'SIGINT');
+    if (cloud.pid !== undefined && cloud.nodeChildProcess.exitCode === null)
+      process.kill(-cloud.pid, 'SIGINT');
     return (await cloud).stderr;
   };
   const readExports = () => readFile(join(team.path, 'cloud.env'), 'utf8');

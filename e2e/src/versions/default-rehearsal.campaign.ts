@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { LoadedDefinition } from '@moult/image-builder/internal';
-import { onSignals } from '@moult/operator/internal';
 import { parseReport } from '@moult/report';
 import { loadRehearsal, plainUpgrade, readRequest, rehearse, Screen, verdictLines } from '@moult/rehearsal';
 import { assert, expect, test } from 'vitest';
+import { onSignals } from '@moult/cli/internal/output';
 import { buildGoArchive } from '../test-support/go-archive.js';
 
 /**

@@ -85,7 +85,7 @@ export class ClusterStack extends TerraformStack {
       })),
     };
     addTags(this, spec.tags);
-    // For a plain object, cdktf calls `util.isArray`, about which Node.js 22 and newer print a deprecation warning.
+    // For a plain object, cdktf calls `util.isArray`, which Node.js has deprecated.
     new TerraformOutput(this, 'cluster', { value: Lazy.anyValue({ produce: () => description }) });
   }
 

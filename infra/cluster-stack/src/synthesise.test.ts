@@ -26,7 +26,7 @@ describe('the synthesised stack', () => {
     });
   });
 
-  test('needs no call for which Node.js 22 prints a deprecation warning', async () => {
+  test('needs no call for which Node.js prints a deprecation warning', async () => {
     const isArray = vi.spyOn(util, 'isArray');
     onTestFinished(() => isArray.mockRestore());
     await synthesise(spec);

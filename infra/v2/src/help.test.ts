@@ -42,10 +42,17 @@ test.each([
   const loaded = files.filter((path) => /^(infra|packages)\/(?!.*node_modules)/.test(path));
   expect(loaded).toContain(main);
   expect(loaded).toContain('packages/cli/src/command-line/run-program.ts');
-  const needed =
-    /^(infra\/(v2|setup)|packages\/cli\/src\/command-line|packages\/operator\/src\/config)\/|^packages\/cli\/src\/(main|package-of|built-in)\.|^packages\/described-service\/src\/files\./;
-  expect(loaded.filter((path) => !needed.test(path))).toEqual([]);
+  const needed = [
+    /^(infra\/(v2|setup)|packages\/cli\/src\/command-line|packages\/operator\/src\/account\/settings)\//,
+    /^packages\/cli\/src\/(main|package-of|built-in)\./,
+    /^packages\/described-service\/src\/files\./,
+    /^packages\/operator\/src\/(catalogue|messages\/nearest|commands\/(catalogue|command|options|[\w-]+\/index))\./,
+  ];
+  expect(loaded.filter((path) => !needed.some((pattern) => pattern.test(path)))).toEqual([]);
   expect(loaded.filter((path) => /\/run-\w+-command\.ts$/.test(path))).toEqual([]);
   const packages = files.flatMap((path) => /^.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path)?.[1] ?? []);
-  expect([...new Set(packages)].filter((name) => !readers.includes(name))).toEqual(['commander']);
+  expect([...new Set(packages)].sort().filter((name) => !readers.includes(name))).toEqual([
+    'commander',
+    'leven',
+  ]);
 });

@@ -20,12 +20,8 @@ import {
   type OpenClusterOptions,
   type RehearseOptions,
 } from '@moult/operator/internal/api';
-import {
-  noOutcome,
-  outcomeFileVariable,
-  readOutcomeFile,
-  type SavedOutcome,
-} from '@moult/operator/internal/errors';
+import { noOutcome } from '@moult/operator/internal/output';
+import { outcomeFileVariable, readOutcomeFile, type SavedOutcome } from '@moult/cli/internal/output';
 
 /** Opens a cluster with all of its commands. */
 export async function openCluster(options: OpenClusterOptions): Promise<Cluster> {

@@ -1,4 +1,4 @@
-export { findNearest } from './program/nearest.js';
+export { findNearest } from './messages/nearest.js';
 export { catalogue } from './commands/catalogue.js';
 export { buildCommand } from './commands/build/index.js';
 export { checkImageCommand } from './commands/check-image/index.js';

@@ -9,32 +9,30 @@ export { loadAdoptableService, type ServiceEntry } from './adopted/cluster/servi
 export { moveRootData } from './adopted/move-root-data.js';
 export { surveyCluster } from './adopted/survey/survey-cluster.js';
 export { readTerraformState, type TerraformInstances } from './adopted/survey/terraform-state.js';
-export type { Config } from './config/config.js';
-export { ConfigUnreadable } from './config/load.js';
-export { mergeConfig } from './config/merge.js';
-export { sources } from './config/sources.js';
-export { childEnvironment } from './program/child-environment.js';
-export { confirmer, type Terminal, terminalOf } from './program/confirm.js';
-export { type Interrupts, neverInterrupted, onSignals } from './program/interrupts.js';
-export { readTextFile } from './program/read-text-file.js';
+export type { Config } from './account/settings/config.js';
+export { ConfigUnreadable } from './account/settings/load.js';
+export { mergeConfig } from './account/settings/merge.js';
+export { sources } from './account/settings/sources.js';
+export { childEnvironment } from './account/child-environment.js';
+export { type Interrupts, neverInterrupted } from './messages/interrupts.js';
+export { readTextFile } from './account/read-text-file.js';
 export { findingLines } from './adopted/survey/finding.js';
-export { printJson, say } from './program/say.js';
-export { manageAccess } from './provisioned/commands/access.js';
-export { listClusterResources, resourceLines } from './provisioned/commands/cluster-resources.js';
-export { preflight } from './provisioned/commands/preflight.js';
-export { removeEnvironment } from './provisioned/commands/remove-environment.js';
+export { manageAccess } from './commands/access/manage-access.js';
+export { listClusterResources, resourceLines } from './commands/destroy/cluster-resources.js';
+export { preflight } from './commands/preflight/preflight.js';
+export { removeEnvironment } from './commands/destroy/remove-environment.js';
 export { upgradeWithBackup } from './backup/release-backup.js';
-export { create } from './provisioned/commands/create.js';
-export { rollback } from './provisioned/commands/operate.js';
+export { create } from './provisioned/rollout/create.js';
+export { rollback } from './provisioned/rollout/operate.js';
 export { type ClusterSession } from './provisioned/session/cluster-session.js';
-export { setUpAccount } from './provisioned/commands/setup.js';
+export { setUpAccount } from './commands/setup/setup.js';
 export {
   type KeptEnvironment,
   openThrowaway,
   type OpenThrowaway,
   type Throwaway,
   throwawayName,
-} from './provisioned/commands/throwaway.js';
+} from './commands/rehearse/throwaway.js';
 export {
   type ClusterTarget,
   type ObservedCluster,
@@ -48,16 +46,16 @@ export { readStackDescription } from './provisioned/stack/read-stack-description
 export { findTerraform } from './provisioned/terraform/find-terraform.js';
 export { Terraform } from './provisioned/terraform/terraform.js';
 export { readToolVersions } from './provisioned/terraform/tool-versions.js';
-export { type CommandHints, commandHints } from './render/command-hints.js';
-export { leadershipOf } from './render/leadership.js';
-export { printedPlan } from './render/plan-lines.js';
-export { shellWord } from './render/shell-word.js';
-export { withAppliedChanges } from './report/applied-changes.js';
-export { machineDescription } from './report/environment.js';
+export { type CommandHints, commandHints } from './messages/command-hints.js';
+export { leadershipOf } from './messages/leadership.js';
+export { printedPlan } from './messages/plan-lines.js';
+export { shellWord } from './messages/shell-word.js';
+export { withAppliedChanges } from './rollout/report/applied-changes.js';
+export { machineDescription } from './rollout/report/environment.js';
 export { clusterValues, emptyObservation } from './rollout/members.js';
-export type { ClusterDefinition } from './config/define-cluster.js';
+export type { ClusterDefinition } from './account/settings/define-cluster.js';
 export { checkDefinition, loadClusters, selectCluster, selectClusters } from './definition/load.js';
-export { findDescriptionDigest } from './defined/rehearsal-gate.js';
+export { findDescriptionDigest } from './commands/apply/rehearsal-gate.js';
 export {
   readRehearsalRecord,
   type RehearsalRecord,
@@ -70,26 +68,27 @@ export {
   recipeDigest,
   type ResolvedCluster,
 } from './definition/resolved.js';
-export { rehearseAdopted } from './defined/adopted-change.js';
+export { rehearseAdopted } from './commands/apply/adopted-change.js';
 export {
   type DefinedCluster,
   resolveDefinedCluster,
   definedConfig,
   type DefinedInvocation,
-} from './defined/context.js';
-export { toDeployment as definedRelease } from './defined/defined-release.js';
-export { compareGuestScripts } from './defined/guest-scripts.js';
-export { buildImageDefinition } from './defined/image-definition.js';
-export { type CopySource, readCopySource } from './defined/copy-source.js';
-export { readRunningSource } from './defined/running.js';
-export { parseChecks } from './checks/runner-checks.js';
-export { moultBuild } from './program/moult-build.js';
-export { columnLines } from './render/column-lines.js';
-export { openBuildContext } from './build/build-context.js';
-export { buildFromScript } from './build/build-from-script.js';
-export { buildImages } from './build/build-images.js';
+} from './locate/defined-cluster.js';
+export { toDeployment as definedRelease } from './locate/defined-release.js';
+export { compareGuestScripts } from './commands/apply/guest-scripts.js';
+export { buildImageDefinition } from './definition/image-definition.js';
+export { type CopySource, readCopySource } from './commands/rehearse/copy-source.js';
+export { readRunningSource } from './locate/running.js';
+export { parseChecks } from './rollout/checks/runner-checks.js';
+export { moultBuild } from './definition/moult-build.js';
+export { columnLines } from './messages/column-lines.js';
+export { openBuildContext } from './commands/build/build-context.js';
+export { buildFromScript } from './commands/build/build-from-script.js';
+export { buildImages } from './commands/build/build-images.js';
 export { prepareForBackup } from './backup/initial-size.js';
 export { differences } from './definition/differences.js';
-export { findMixedEdits, refusedEdits } from './defined/change-notes.js';
-export { observeCurrentRun } from './operations/current-run.js';
+export { findMixedEdits, refusedEdits } from './commands/apply/change-notes.js';
+export { observeCurrentRun } from './state/current-run.js';
 export { decryptSnapshot } from './backup/decrypt-snapshot.js';
+export { loadReport } from './rollout/report/load-report.js';

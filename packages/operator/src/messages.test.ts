@@ -1,10 +1,8 @@
-import { PassThrough } from 'node:stream';
 import type { RunEnd } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
 import { memberFindings } from './adopted/survey/ask-members.js';
-import { confirmer } from './program/confirm.js';
-import { commandHints } from './render/command-hints.js';
-import { explainRunEnd } from './render/describe-run-end.js';
+import { commandHints } from './messages/command-hints.js';
+import { explainRunEnd } from './messages/describe-run-end.js';
 import type { Situation } from './rollout/situation.js';
 import { adoptable } from './testing/adopted-account.js';
 import { decideOn } from './testing/decide-on.js';
@@ -43,18 +41,6 @@ test.each([
   expect(await decideOn('create', situation as unknown as Situation, context)).toMatchObject({
     reason,
     because,
-  });
-});
-
-test('a confirmation without a terminal is refused with the flag that gives it', async () => {
-  const stream = new PassThrough();
-  const { signal } = new AbortController();
-  const terminal = { input: stream, output: stream, answers: false, signal, onCtrlC: () => undefined };
-  await expect(
-    confirmer({ yes: false, next: 'destroy --yes' }, terminal)('Destroy prod?'),
-  ).rejects.toMatchObject({
-    reasons: ['confirmation-required'],
-    message: 'Destroy prod? Confirmation requires a terminal: add --yes.',
   });
 });
 

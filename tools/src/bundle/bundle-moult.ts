@@ -21,7 +21,7 @@ const started = {
 const declarations = {
   index: 'packages/moult/src/index.ts',
   cluster: 'packages/moult/src/cluster.ts',
-  define: 'packages/operator/src/config/define-cluster.ts',
+  define: 'packages/operator/src/account/settings/define-cluster.ts',
   api: 'packages/operator/src/commands/api.ts',
   results: 'packages/operator/src/commands/results.ts',
   reason: 'packages/service/src/reason.ts',

@@ -54,7 +54,7 @@ export async function writeBundle(
     splitting: true,
     format: 'esm',
     platform: 'node',
-    target: 'node20.19',
+    target: 'node26',
     conditions: ['@moult/source'],
     // Names are not minified, because errors and constructs are identified by their class names.
     minifyWhitespace: true,

@@ -6,14 +6,13 @@ import { cleanValue } from '@moult/service/internal';
 import { CannotBuild } from './cannot-build.js';
 import { runDocker, inspectImage } from './docker.js';
 
-/** The Debian version whose Node.js is new enough. */
 const suite = 'trixie';
 
 /** Debian's public image, which has little more than apt. */
 const published = `debian:${suite}-slim`;
 
-/** `openssh-client` is for jump hosts, and `iproute2` for reading the routes of a host with a local cloud. */
-const packages = ['nodejs', 'ca-certificates', 'openssh-client', 'iproute2'];
+/** The libraries are for Node.js, `openssh-client` is for jump hosts, and `iproute2` for reading the routes of a host with a local cloud. */
+const packages = ['libatomic1', 'libstdc++6', 'ca-certificates', 'openssh-client', 'iproute2'];
 
 /** Exclude documentation and locales, but keep the licences. */
 const left = ['man', 'locale', 'doc', 'info'].map((name) => `--dpkgopt=path-exclude=/usr/share/${name}/*`);
@@ -45,7 +44,7 @@ const recipe = createHash('sha256')
 const pullMs = 120_000;
 
 /**
- * Builds the base image (Debian with Node.js) unless this host has it. It starts from Debian's public image if that is local or can be
+ * Builds the base image (Debian with a few packages) unless this host has it. It starts from Debian's public image if that is local or can be
  * pulled, and otherwise uses `mmdebstrap`. `MOULT_OFFLINE=1` prevents the pull.
  * @throws {CannotBuild} if neither is available.
  */

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
-import { copyFile, readFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { copyFile, cp, readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { shippedDescriptions, writeBundle } from '../bundle/bundle.js';
@@ -45,7 +46,7 @@ export async function buildImage(
     [labels.version]: version,
     [labels.commit]: await commit(),
     // Terraform is under the Business Source License, whose text is in the image.
-    [labels.licences]: 'Apache-2.0 AND BUSL-1.1 AND MPL-2.0',
+    [labels.licences]: 'Apache-2.0 AND BUSL-1.1 AND MIT AND MPL-2.0',
     [labels.release]: await digestFolder(folder),
     [labels.terraform]: tools.digest,
     ...(previous === null ? {} : { [labels.previous]: previous }),
@@ -83,7 +84,7 @@ function programsOf(main: string, images: readonly string[]): Readonly<Record<st
   };
 }
 
-/** Builds the image with Terraform and its provider. All releases share these layers, which are most of their size. */
+/** Builds the image with Node.js, Terraform and its provider. All releases share these layers, which are most of their size. */
 async function buildToolsImage(
   env: Readonly<Record<string, string | undefined>>,
 ): Promise<{ readonly tag: string; readonly digest: string }> {
@@ -91,6 +92,7 @@ async function buildToolsImage(
   await using files = await createScratchFolder('tools');
   const folder = join(files.path, 'opt/moult/terraform');
   await writeTerraform(folder);
+  await writeNode(files.path);
   const digest = await digestFolder(folder);
   const settings = {
     MOULT_TERRAFORM: '/opt/moult/terraform/terraform',
@@ -103,16 +105,25 @@ async function buildToolsImage(
   };
   const lines = [
     ...Object.entries(settings).map(([name, value]) => `ENV ${name}=${value}`),
+    // This fails for a Node.js that needs libraries of its own distribution.
+    'RUN node --version',
     // A working folder that any user can write, for a container without a mounted one.
     'RUN mkdir --mode=1777 /work && touch --date=@0 /work',
     'WORKDIR /work',
     'ENV HOME=/work',
     'USER 1000:1000',
   ];
-  const from = [await inspectImage(base, '{{.Id}}'), digest, lines];
+  const from = [await inspectImage(base, '{{.Id}}'), await digestFolder(files.path), lines];
   const tag = `moult-tools:${createHash('sha256').update(JSON.stringify(from)).digest('hex').slice(0, 16)}`;
   if ((await inspectImage(tag, '{{.Id}}')) === null) await buildOn(base, { tag, files: files.path, lines });
   return { tag, digest };
+}
+
+/** Copies this host's Node.js into a root folder, because Debian's is too old. The installers of nodejs.org put its licence above `bin`. */
+async function writeNode(into: string): Promise<void> {
+  await cp(process.execPath, join(into, 'usr/local/bin/node'));
+  const licence = resolve(process.execPath, '../../LICENSE');
+  if (existsSync(licence)) await cp(licence, join(into, 'usr/local/share/doc/node/LICENSE'));
 }
 
 async function commit(): Promise<string> {

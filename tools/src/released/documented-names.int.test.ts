@@ -86,7 +86,7 @@ async function readHelp(command: CommandLine): Promise<string> {
     (await execa(process.execPath, [join(bundle, 'main.js'), ...args], { cwd: project })).stdout;
   helpTexts.set(args.join(' '), help);
   // The headings of `help all` are merged into the one list that Commander's help texts have.
-  return command.length === 0 ? `Commands:\n${help.match(/^ {2}.*\n/gm)?.join('') ?? ''}` : help;
+  return command.length === 0 ? `Commands:\n${help.match(/^ {2}.*/gm)?.join('\n') ?? ''}\n` : help;
 }
 
 async function findUnknownCommands(lines: readonly CommandLine[]): Promise<readonly string[]> {

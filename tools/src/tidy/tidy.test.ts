@@ -156,7 +156,7 @@ describe('manifests', () => {
     types: './dist/index.d.ts',
     exports: { '.': './dist/index.js' },
     files: ['dist', 'README.md', 'LICENSE'],
-    engines: { node: '>=20.19.0' },
+    engines: { node: '>=26.0.0' },
     publishConfig: { access: 'public' },
     nx: { tags: ['public'], targets: { 'pack-check': {} } },
   };

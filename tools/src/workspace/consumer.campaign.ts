@@ -130,10 +130,10 @@ async function program(): Promise<string> {
 const compilerOptions = {
   strict: true,
   module: 'nodenext',
-  target: 'es2022',
+  target: 'es2025',
   types: ['node'],
   skipLibCheck: false,
-  lib: ['es2023', 'esnext.disposable'],
+  lib: ['es2025', 'esnext.disposable'],
 };
 
 test('three packages and the program in their README upgrade a cluster, and its data is kept', async () => {
@@ -147,7 +147,7 @@ test('three packages and the program in their README upgrade a cluster, and its 
   await writeFile(join(folder, 'tsconfig.json'), json({ compilerOptions, files: ['upgrade.ts'] }));
   await writeFile(join(folder, 'upgrade.ts'), await program());
   await writeFile(join(folder, 'mine.json'), json(await readStopRequest()));
-  const tools = ['typescript@~6.0.3', '@types/node@^20.19.43'];
+  const tools = ['typescript@~6.0.3', '@types/node@^26.6.13'];
   const install = ['install', '--no-audit', '--no-fund', '--loglevel=error', ...tools, ...(await pack())];
   await execa('npm', install, { cwd: folder });
   await execa('npx', ['--no-install', 'tsc'], { cwd: folder });

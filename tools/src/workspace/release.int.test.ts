@@ -9,7 +9,8 @@ import { type LocalRegistry, startRegistry } from './registry.js';
 import { plainGit, type ScratchWorkspace, createScratchWorkspace } from './scratch.js';
 
 const manifest = z.object({ name: z.string(), version: z.string() });
-type Manifest = z.infer<typeof manifest>;
+const published = manifest.extend({ exports: z.record(z.string(), z.unknown()) });
+type Manifest = z.infer<typeof published>;
 
 /** The part of the output of `nx graph --file` that this test reads. */
 const graphFile = z.object({
@@ -98,7 +99,7 @@ describe('nx release', () => {
     expect(names.filter((name) => name.startsWith('@moult/'))).toEqual([]);
     await inConsumer('npx', ['--no-install', 'tsc', '--noEmit']);
     const ran = await inConsumer(process.execPath, ['use.mjs']);
-    expect(ran.split('\n')).toEqual(packages.map(({ name }) => `${name} ok`));
+    expect(ran.split('\n')).toEqual(listEntries(packages).map((name) => `${name} ok`));
   });
 
   test('starts a local cloud from the installed packages, and stops it with Ctrl-C', async () => {
@@ -144,7 +145,7 @@ describe('nx release', () => {
 
 async function consumerProject(packages: readonly Manifest[]): Promise<void> {
   const dependencies = Object.fromEntries(packages.map(({ name, version }) => [name, version]));
-  const devDependencies = { typescript: '~6.0.3', '@types/node': '^20.19.43' };
+  const devDependencies = { typescript: '~6.0.3', '@types/node': '^26.6.13' };
   const json = (value: unknown): string => JSON.stringify(value, null, 2);
   const files = {
     '.npmrc': registry.npmrc,
@@ -153,8 +154,8 @@ async function consumerProject(packages: readonly Manifest[]): Promise<void> {
       compilerOptions: {
         strict: true,
         module: 'nodenext',
-        target: 'es2022',
-        lib: ['es2023', 'esnext.disposable'],
+        target: 'es2025',
+        lib: ['es2025', 'esnext.disposable'],
         types: ['node'],
         skipLibCheck: false,
       },
@@ -166,10 +167,18 @@ async function consumerProject(packages: readonly Manifest[]): Promise<void> {
   for (const [name, text] of Object.entries(files)) await writeFile(join(consumer, name), text);
 }
 
+/** The first entry point of each package. One that only starts a program cannot be imported. */
+function listEntries(packages: readonly Manifest[]): readonly string[] {
+  return packages.flatMap(({ name, exports }) => {
+    const entry = Object.keys(exports).find((key) => !['./package.json', './internal/main'].includes(key));
+    return entry === undefined ? [] : [name + entry.slice(1)];
+  });
+}
+
 /** A program, valid as TypeScript and JavaScript, that imports each package and checks that it has exports. */
 function useOf(packages: readonly Manifest[]): string {
-  return packages
-    .map(({ name }, index) => {
+  return listEntries(packages)
+    .map((name, index) => {
       const alias = `p${String(index)}`;
       return [
         `import * as ${alias} from '${name}';`,
@@ -193,7 +202,7 @@ async function everyManifest(): Promise<[string, Record<string, unknown>][]> {
 /** Manifests of the public projects, by Nx name. */
 async function publicPackages(): Promise<Map<string, Manifest>> {
   const entries = [...roots].map(async ([project, root]) => {
-    return [project, manifest.parse(JSON.parse(await scratch.read(`${root}/package.json`)))] as const;
+    return [project, published.parse(JSON.parse(await scratch.read(`${root}/package.json`)))] as const;
   });
   return new Map(await Promise.all(entries));
 }

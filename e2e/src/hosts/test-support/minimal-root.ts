@@ -23,7 +23,7 @@ export async function createMinimalRoot(suite: string): Promise<MinimalRoot> {
   const path = await mkdtemp('/var/tmp/moult-minimal-');
   const remove = (): Promise<void> => rm(path, { recursive: true, force: true });
   try {
-    await execa('mmdebstrap', ['--variant=minbase', '--include=git', suite, path]);
+    await execa('mmdebstrap', ['--variant=minbase', '--include=git,libatomic1', suite, path]);
     await copyHostFiles(path);
     await execa('git', ['clone', '--bare', '--no-hardlinks', workspace, join(path, 'srv/moult.git')]);
   } catch (error) {

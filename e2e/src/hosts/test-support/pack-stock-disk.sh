@@ -7,6 +7,7 @@ mkdir "$1/root"
 cd "$1/root"
 tar --numeric-owner --xattrs --xattrs-include='*' -xf "$2"
 cp "$3" usr/local/bin/node
+cp /usr/lib/x86_64-linux-gnu/libatomic.so.1 usr/lib/x86_64-linux-gnu/
 echo localhost >etc/hostname
 echo '127.0.0.1 localhost' >etc/hosts
 echo '/dev/vdb /opt ext4 ro' >etc/fstab

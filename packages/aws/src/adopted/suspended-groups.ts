@@ -101,12 +101,10 @@ export class GroupSuspension implements Disposable {
 
 /** The Auto Scaling processes of each group that could disrupt an upgrade and are not suspended yet. Pure. */
 export function processesToSuspend(groups: readonly ScalingGroupState[]): readonly SuspendedGroup[] {
-  return (
-    groups
-      .map(({ name, suspended }) => ({ name, processes: harmful.filter((one) => !suspended.includes(one)) }))
-      // Skip groups with nothing to suspend, because AWS would treat an empty list as every process.
-      .filter(({ processes }) => processes.length > 0)
-  );
+  return groups
+    .map(({ name, suspended }) => ({ name, processes: harmful.filter((one) => !suspended.includes(one)) }))
+    // Skip groups with nothing to suspend, because AWS would treat an empty list as every process.
+    .filter(({ processes }) => processes.length > 0);
 }
 
 function stateOf(group: AutoScalingGroup): ScalingGroupState {

@@ -38,7 +38,8 @@ test('closing a session to an unresponsive host leaves no connection open', asyn
   const line = new Socket().connect(server.target.port ?? 0, '127.0.0.1');
   const [readable, writable] = [line.pipe(new PassThrough()), new PassThrough()];
   writable.pipe(line);
-  const carrier = Duplex.from({ readable, writable });
+  // Node.js accepts a pair of its own streams, although its types allow only web streams.
+  const carrier = Duplex.from({ readable, writable } as never);
   try {
     const through = () => Promise.resolve(carrier);
     const session = await connect({ ...server.target, through, directly: 'never' });

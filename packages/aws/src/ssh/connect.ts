@@ -27,7 +27,7 @@ const promptMs = 2_000;
 /** The time (ms) within which a live host closes its side of a connection. */
 const closeTimeoutMs = 2_000;
 
-/** Attempts one SSH login. The server must present one of the pinned host keys; this check cannot be disabled. Throws {@link SshFailed}. */
+/** Attempts one SSH login. The server must present one of the pinned host keys; this check cannot be disabled. Throws `SshFailed`. */
 export async function connect(
   target: SshTarget,
   options: { readonly signal?: AbortSignal; readonly roundTrip?: RoundTripMeter } = {},
@@ -129,7 +129,7 @@ async function connectFastest(target: SshTarget, carrier: Duplex, signal?: Abort
   }
 }
 
-/** Attempts one login over one route. Rejects with {@link SshFailed}. */
+/** Attempts one login over one route. Rejects with `SshFailed`. */
 async function logIn(
   by: { readonly target: SshTarget; readonly sock: Duplex | null },
   signal?: AbortSignal,

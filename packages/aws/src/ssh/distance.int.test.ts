@@ -24,7 +24,8 @@ function distantPool({ target, hostKey }: TestServer): SshPool {
     const socket = new Socket().on('error', () => undefined).connect(target.port ?? 0, '127.0.0.1');
     const writable = new PassThrough();
     delayed(writable).pipe(socket);
-    return Promise.resolve(Duplex.from({ readable: delayed(socket), writable }));
+    // Node.js accepts a pair of its own streams, although its types allow only web streams.
+    return Promise.resolve(Duplex.from({ readable: delayed(socket), writable } as never));
   };
   const { ec2 } = scriptedEc2({ DescribeInstances: [instanceAnswer()] });
   ec2.middlewareStack.add((next) => (args) => sleep(roundTripMs).then(() => next(args)), {

@@ -1,24 +1,18 @@
 import { ClusterError } from '@moult/operator/internal/api';
-import {
-  CommandStopped,
-  stopCodes,
-  recordFailure,
-  say,
-  toFailure,
-  reportOutcome,
-} from '@moult/operator/internal/errors';
+import { CommandStopped, stopCodes, toFailure } from '@moult/operator/internal/output';
+import { say, recordFailure, sayOutcome } from '../output/say.js';
 
 /** Prints an error and returns its exit code. */
 export function sayError(thrown: unknown): number {
   // A command that stopped without an error, such as a halted run, has already printed why.
   if (thrown instanceof ClusterError && !('cause' in thrown)) return thrown.exitCode;
   if (thrown instanceof CommandStopped) {
-    reportOutcome({ say }, thrown.outcome);
+    sayOutcome(thrown.outcome);
     return stopCodes[thrown.kind];
   }
   const error = thrown instanceof ClusterError ? thrown.cause : thrown;
   const { exitCode, sentences, reasons, next } = toFailure(error);
-  reportOutcome({ say }, { lines: sentences, reasons, next });
+  sayOutcome({ lines: sentences, reasons, next });
   recordFailure(sentences.join('\n'));
   const stack = process.env['MOULT_DEBUG'] !== undefined && error instanceof Error ? (error.stack ?? '') : '';
   // Stack lines are indented, so that text quoted in them cannot be mistaken for Moult's own output.

@@ -2,9 +2,9 @@ import { commandEnvironment } from '@moult/aws/internal';
 import { imageCommands } from '@moult/image-builder';
 import { onInterrupt } from '@moult/image-builder/internal';
 import type { Command } from 'commander';
-import { printJson, say } from '@moult/operator/internal/errors';
 import { builtInRecipes } from '../built-in.js';
 import { alwaysJsonOption, eventsOption } from './output-options.js';
+import { say, printJson } from '../output/say.js';
 
 /** Provides the `moult image` commands to `work`. Unlike an upgrade, a build has no safe point: the first Ctrl-C stops it and removes what it created. */
 export async function withImageCommands(

@@ -1,8 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { commandHints, printJson, say } from '@moult/operator/internal';
-import { recordResult, reportOutcome } from '@moult/operator/internal/errors';
+import { commandHints } from '@moult/operator/internal';
 import type { RunEvent } from '@moult/rolling-upgrade/internal';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { CommandFailed } from '@moult/service';
@@ -15,6 +14,7 @@ import { moultProgram } from './moult-program.js';
 import { eventsOption, resultOption } from './output-options.js';
 import { runProgram } from './run-program.js';
 import { runSetupProgram } from './setup-program.js';
+import { say, recordResult, printJson, sayOutcome } from '../output/say.js';
 
 let folder: string;
 
@@ -143,10 +143,7 @@ test('a run that stops without an error has its reasons and the next command', a
   const hints = commandHints('infra-v2', 'upgrade', 'bin');
   const output = await longCommand('--json', () => {
     const reasons = ['interrupted', 'stopped-at-safe-point'] as const;
-    reportOutcome(
-      { say },
-      { lines: ['stopped at a safe point: no node is out.'], reasons, next: hints.again },
-    );
+    sayOutcome({ lines: ['stopped at a safe point: no node is out.'], reasons, next: hints.again });
     say('report: report.html');
     return 130;
   });

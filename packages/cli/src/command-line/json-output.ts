@@ -1,16 +1,10 @@
 import { spelledOut } from '@moult/image-builder/internal';
-import {
-  mergeResult,
-  printJson,
-  recordOutput,
-  findLastMessage,
-  mergeOutcome,
-  noOutcome,
-} from '@moult/operator/internal/errors';
+import { mergeResult, findLastMessage, mergeOutcome, noOutcome } from '@moult/operator/internal/output';
 import type { ClusterEvent } from '@moult/operator/internal/api';
 import type { RunEvent } from '@moult/rolling-upgrade/internal';
 import { type CommandResult, type EventBody, outputVersion } from './command-events.js';
 import type { OutputFormat } from './output-options.js';
+import { recordOutput, printJson } from '../output/say.js';
 
 /** Collects the output of a running command for `--json` or `--events`. */
 export interface JsonOutput {

@@ -24,7 +24,6 @@ export async function moultProgram(
   given: NodeJS.ProcessEnv = process.env,
   definitions: readonly ServiceDefinition[] = [],
 ): Promise<number> {
-  process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true';
   const flags = { args, environment: given, services: listServices(process.cwd(), definitions) };
   if (!args.includes('image'))
     return runProgram((ended) => buildMoultCommand(flags, ended), args, undefined, given);

@@ -1,8 +1,10 @@
 import type { Finding } from '@moult/operator/internal';
 import type { PlanWithBasis, StatusResult } from '@moult/operator/internal/cluster';
-import { printJson, printText, recordResult } from '@moult/operator/internal/errors';
 import type { ParsedCommand } from './cluster-commands.js';
 import { printLogLine, withProcessStreams } from './node-streams.js';
+import { printJson, printText, recordResult } from '../output/say.js';
+import { runInside } from '../output/run-inside.js';
+import { openInBrowser } from '../output/open-in-browser.js';
 
 /** Executes the command with more fields in its request, such as streams, and returns its result. */
 type Run = (more?: object) => Promise<unknown>;
@@ -17,7 +19,14 @@ const presenters: Readonly<Record<string, Presenter>> = {
     const result = await run({ delivery: isJson ? 'result' : 'folder' });
     if (isJson && result !== undefined) printJson(result);
   },
-  connect: (run) => run({ print: (line: string) => process.stdout.write(`${line}\n`) }),
+  connect: (run, { operands, options }) => {
+    const words = operands['command'] as readonly string[];
+    return run({
+      run: words.length === 0 ? undefined : (variables: NodeJS.ProcessEnv) => runInside(words, variables),
+      show: options['ui'] === true ? openInBrowser : undefined,
+      print: (line: string) => process.stdout.write(`${line}\n`),
+    });
+  },
   journal: (run) => run({ print: (line: string) => printText(`${line}\n`) }),
   logs: (run) => run({ onLine: printLogLine }),
   plan: async (run, parsed) => {

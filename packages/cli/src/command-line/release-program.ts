@@ -15,8 +15,6 @@ export async function releaseProgram(
   args: readonly string[],
   environment: NodeJS.ProcessEnv = process.env,
 ): Promise<number> {
-  // Suppresses the AWS SDK's warning about Node.js versions, which concerns Moult's maintainers and not operators.
-  process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true';
   const { name, image, package: published } = release;
   return runProgram((ended) => {
     const top = new Command(name)

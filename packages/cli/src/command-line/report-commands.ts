@@ -9,7 +9,7 @@ export function reportCommands(
   print?: (text: string) => void,
 ): void {
   // The commands' implementation is loaded on demand, to keep `--help` fast.
-  const work = () => import('@moult/operator/internal/report');
+  const work = () => import('./open-report.js');
   program
     .command('open <report>')
     .description('convert a report to HTML, and open it in a browser')

@@ -5,11 +5,7 @@ import {
   adopt,
   loadAdoptableService,
   checkBeforeMove,
-  confirmer,
-  type Terminal,
-  terminalOf,
   readTextFile,
-  printJson,
   type Account,
   withAccount,
   hintsFor,
@@ -18,10 +14,13 @@ import {
   readTerraformState,
   type TerraformInstances,
 } from '@moult/operator/internal';
-import { CommandStopped, recordResult } from '@moult/operator/internal/errors';
+import { CommandStopped, askYesOrNo } from '@moult/operator/internal/output';
 import type { AdoptOptions } from './adopt-command.js';
 import type { MoultInvocation } from './cluster-commands.js';
 import { CommandFailed } from '@moult/service';
+import { processFrontend } from '../output/process-frontend.js';
+import { confirmOnTerminal } from '../output/prompt.js';
+import { printJson, recordResult } from '../output/say.js';
 
 /** Size limit of a Terraform state file (MiB). Even a large account's state has only a few megabytes. */
 const longestState = 256;
@@ -43,9 +42,11 @@ export async function runAdoptCommand(
   const state = await readTerraformStateFile(options.terraformState);
   const given = { ...options } as Readonly<Record<string, unknown>>;
   const hints = hintsFor(name, { options: given, args, environment });
-  return withAccount({ options: given, hints, environment, services }, async (account) => {
-    const terminal = terminalOf(account.interrupts.first);
-    const ask = terminal.answers ? interactivePrompt(terminal) : null;
+  const frontend = processFrontend();
+  return withAccount({ options: given, hints, environment, services, frontend }, async (account) => {
+    const prompt = frontend.openPrompt(account.interrupts.first);
+    // `--yes` does not skip these questions.
+    const ask = prompt && ((question: string) => askYesOrNo(prompt, question));
     const asked = {
       meant,
       service: options.service ?? null,
@@ -57,7 +58,8 @@ export async function runAdoptCommand(
         confirmKeys: ask === null ? null : confirmKeys(account, ask),
       },
     } as const;
-    const confirm = confirmer({ yes: options.yes === true, next: `${hints.again} --yes` }, terminal);
+    const confirm = (question: string): Promise<boolean> =>
+      confirmOnTerminal(question, { yes: options.yes === true, next: `${hints.again} --yes`, prompt });
     const adoption = { name, terraform: options.terraform ?? null, state, ask };
     let { terraform } = adoption;
     if (options.moveData === true) {
@@ -165,11 +167,6 @@ async function readTerraformStateFile(path: string | undefined): Promise<Terrafo
     const because = errorMessage(error);
     throw CommandFailed.of('invalid-input', 1, `--terraform-state: ${because}.`);
   }
-}
-
-/** A prompt that `--yes` does not skip. */
-function interactivePrompt(terminal: Terminal): (question: string) => Promise<boolean> {
-  return confirmer({ yes: false, next: '' }, terminal);
 }
 
 function confirmKeys(

@@ -6,8 +6,9 @@ import {
   type DefinedInvocation,
   openBuildContext,
 } from '@moult/operator/internal';
-import { printText, recordResult, say } from '@moult/operator/internal/errors';
 import { CommandFailed } from '@moult/service';
+import { say, recordResult, printText } from '../output/say.js';
+import { processFrontend } from '../output/process-frontend.js';
 
 /** The options that ask for a build from an install script, which needs no cluster definition. */
 const scriptOptions = ['base', 'script', 'name', 'user', 'rootSize'];
@@ -23,13 +24,20 @@ export async function runBuildCommand(
     throw CommandFailed.of('invalid-input', 1, 'A build from --base and --script takes no environment.');
   using interrupt = onInterrupt(say);
   const { signal } = interrupt;
+  const frontend = processFrontend();
   try {
     if (fromScript) {
-      const imageId = await buildFromScript(invocation, signal);
+      const imageId = await buildFromScript(invocation, signal, frontend);
       recordResult({ images: [{ imageId }] });
       printText(`${imageId}\n`);
     } else
-      await buildImages({ invocation, environment, say, open: (first) => openBuildContext(first, signal) });
+      await buildImages({
+        invocation,
+        environment,
+        say,
+        frontend,
+        open: (first) => openBuildContext(first, signal, frontend),
+      });
     return 0;
   } catch (error) {
     if (!signal.aborted) throw error;

@@ -2,14 +2,12 @@ import { commandEnvironment } from '@moult/aws/internal';
 import {
   type ClusterDefinition,
   shellWord,
-  confirmer,
   type DefinedCluster,
   loadClusters,
   readTextFile,
   rehearseAdopted,
   selectCluster,
   selectClusters,
-  terminalOf,
 } from '@moult/operator/internal';
 import { findOptionKey } from '@moult/operator/internal/catalogue';
 import {
@@ -19,11 +17,9 @@ import {
   locateByDefinition,
   locateByRelease,
   locateInProject,
-  processFrontend,
   type ReleaseInvocation,
   withAdopted,
 } from '@moult/operator/internal/cluster';
-import { say } from '@moult/operator/internal/errors';
 import { findProjectFolder } from '@moult/operator/internal/flags';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
@@ -31,6 +27,9 @@ import type { MoultInvocation, ParsedCommand } from './cluster-commands.js';
 import { sayError } from './error-report.js';
 import { present } from './present.js';
 import { withProjectDescriptions } from './services.js';
+import { say } from '../output/say.js';
+import { processFrontend } from '../output/process-frontend.js';
+import { confirmOnTerminal, openPrompt } from '../output/prompt.js';
 
 /** Runs a command on the clusters of the working folder, and returns the exit code. */
 export async function runOnDefinition(parsed: ParsedCommand, given: MoultInvocation): Promise<number> {
@@ -105,7 +104,7 @@ async function runCommand(parsed: ParsedCommand, locate: Caller['locate']): Prom
     locate,
     openFrontend: processFrontend,
     confirm: (question, { next, signal }) =>
-      confirmer({ yes: options['yes'] === true, next }, terminalOf(signal))(question),
+      confirmOnTerminal(question, { yes: options['yes'] === true, next, prompt: openPrompt(signal) }),
   };
   // The parser has built the request from the command's own declaration.
   return present(

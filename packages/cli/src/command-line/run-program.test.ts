@@ -2,7 +2,7 @@ import { Command } from 'commander';
 import { afterEach, expect, test, vi } from 'vitest';
 import { CommandFailed } from '@moult/service';
 import { runProgram } from './run-program.js';
-import { printJson, say } from '@moult/operator/internal';
+import { say, printJson } from '../output/say.js';
 
 afterEach(() => {
   vi.restoreAllMocks();

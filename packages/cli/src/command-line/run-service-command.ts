@@ -13,12 +13,14 @@ import {
 } from '@moult/described-service/internal';
 import { descriptionAt } from '@moult/described-service/internal/files';
 import { terminalLine } from '@moult/image-builder/internal';
-import { findingLines, hintsFor, printJson, say, surveyCluster, withAccount } from '@moult/operator/internal';
-import { printText, recordResult, reportOutcome } from '@moult/operator/internal/errors';
+import { findingLines, hintsFor, surveyCluster, withAccount } from '@moult/operator/internal';
+import { reportOutcome } from '@moult/operator/internal/output';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import type { AdoptOptions } from './adopt-command.js';
 import type { MoultInvocation } from './cluster-commands.js';
 import { instanceSelection } from './run-adopt-command.js';
+import { say, recordResult, printText, printJson } from '../output/say.js';
+import { processFrontend } from '../output/process-frontend.js';
 
 /** The options of `moult service check`, as Commander parses them. */
 export interface CheckOptions extends Pick<
@@ -58,7 +60,8 @@ export async function checkDescription(
   const services = [{ name, load: () => Promise.resolve(service) }];
   const given = { ...options };
   const hints = hintsFor(name, { options: given, args, environment });
-  return withAccount({ options: given, hints, environment, services }, async (account) => {
+  const frontend = processFrontend();
+  return withAccount({ options: given, hints, environment, services, frontend }, async (account) => {
     const login = { user: options.user ?? null, reachedAt: options.reachedAt, confirmKeys: null };
     const survey = await surveyCluster(account, {
       meant,

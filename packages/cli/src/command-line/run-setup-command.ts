@@ -1,8 +1,10 @@
 import { commandEnvironment, variable } from '@moult/aws/internal';
 import { boundarySchema } from '@moult/cluster-stack/internal';
-import { setUpAccount, accessFrom, onSignals, say } from '@moult/operator/internal';
+import { setUpAccount, accessFrom } from '@moult/operator/internal';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { cleanValue } from '@moult/service/internal';
+import { onSignals } from '../output/process-frontend.js';
+import { say, recordResult } from '../output/say.js';
 
 /** The options of `infra-setup create`, as Commander parses them. */
 export interface SetupOptions {
@@ -22,7 +24,7 @@ export async function runSetupCommand(options: SetupOptions, given: NodeJS.Proce
   if (region === undefined)
     throw CommandFailed.of('invalid-input', 1, 'region is not set: give --region or AWS_REGION.');
   using interrupts = onSignals(say);
-  return await setUpAccount({
+  const setup = await setUpAccount({
     cloud: accessFrom(environment, region),
     region,
     ...(stateBucket === undefined ? {} : { stateBucket }),
@@ -31,6 +33,8 @@ export async function runSetupCommand(options: SetupOptions, given: NodeJS.Proce
     say,
     interrupts,
   });
+  recordResult(setup);
+  return 0;
 }
 
 function boundaryOf(text: string): string {

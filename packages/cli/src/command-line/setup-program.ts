@@ -9,7 +9,6 @@ export async function runSetupProgram(
   args: readonly string[],
   given: NodeJS.ProcessEnv = process.env,
 ): Promise<number> {
-  process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true';
   return runProgram((ended) => {
     const top = new Command('infra-setup').description(
       'prepares an AWS account for clusters, once per region',

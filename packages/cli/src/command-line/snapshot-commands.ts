@@ -20,8 +20,12 @@ export function addSnapshotCommands(program: Command, invocation: MoultInvocatio
     async (file: string, options: Readonly<Record<string, unknown>> & { readonly out: string }) => {
       // The command's implementation is loaded on demand, to keep `--help` fast.
       const { decryptSnapshot, hintsFor } = await import('@moult/operator/internal');
+      const { processFrontend } = await import('../output/process-frontend.js');
       const hints = hintsFor('CLUSTER', { ...invocation, options });
-      await decryptSnapshot({ ...invocation, options, hints }, { file, out: options.out });
+      await decryptSnapshot(
+        { frontend: processFrontend(), ...invocation, options, hints },
+        { file, out: options.out },
+      );
     },
   );
 }

@@ -1,12 +1,12 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { say } from '@moult/operator/internal/errors';
 import { Command } from 'commander';
 import { expect, onTestFinished, test } from 'vitest';
 import { captureOutput } from '../testing/capture-output.js';
 import { addClusterCommands, addDefinedCommands } from './cluster-commands.js';
 import { runProgram } from './run-program.js';
+import { say } from '../output/say.js';
 
 const message = 'a message that is wider than the terminal';
 

@@ -1,4 +1,3 @@
-import { PassThrough } from 'node:stream';
 import * as operator from '@moult/operator/internal';
 import { afterEach, expect, test, vi } from 'vitest';
 import { captureOutput } from '../testing/capture-output.js';
@@ -6,6 +5,7 @@ import { listCommands, type Program } from '../testing/list-commands.js';
 import { moultProgram } from './moult-program.js';
 import { releaseProgram, type ReleaseToLoad } from './release-program.js';
 import { runSetupProgram } from './setup-program.js';
+import * as prompts from '../output/prompt.js';
 
 afterEach(() => void vi.restoreAllMocks());
 
@@ -34,12 +34,9 @@ test.each<[string, Program, readonly string[]]>([
 /** Runs `adopt --yes` up to the login, and returns whether it accepts an unknown host key. With null, there is no terminal. */
 async function acceptsHostKey(answer: string | null): Promise<boolean> {
   const { signal } = new AbortController();
-  const [input, output] = [new PassThrough(), new PassThrough()];
-  output.once('data', () => input.write(`${answer ?? ''}\n`));
-  const terminal = { input, output, answers: answer !== null, signal, onCtrlC: () => undefined };
   const account = { say: () => undefined, interrupts: { first: signal } } as unknown as operator.Account;
   const decisions: boolean[] = [];
-  vi.spyOn(operator, 'terminalOf').mockReturnValue(terminal);
+  vi.spyOn(prompts, 'openPrompt').mockReturnValue(answer === null ? null : () => Promise.resolve(answer));
   vi.spyOn(operator, 'withAccount').mockImplementation((_, work) => work(account));
   vi.spyOn(operator, 'adopt').mockImplementation((_, { survey }) => survey() as never);
   vi.spyOn(operator, 'surveyCluster').mockImplementation(async (_, { login }) => {

@@ -48,9 +48,6 @@ async function startSts(
 }
 
 test('two clusters run in one process with their own folders and credentials, and leave the process alone', async () => {
-  // On Node.js 20, the AWS SDK prints a notice for the first client of a process, which may be this test's.
-  vi.stubEnv('AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED', 'true');
-  onTestFinished(() => void vi.unstubAllEnvs());
   const observe = () => ({
     env: { ...process.env },
     handlers: process.listenerCount('SIGINT'),

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { Readable, Writable } from 'node:stream';
+import { Writable } from 'node:stream';
 import { commandEnvironment } from '@moult/aws/internal';
 import { terminalLine } from '@moult/image-builder/internal';
 import { type ClusterDefinition, loadClusters, selectCluster } from '@moult/operator/internal';
@@ -10,7 +10,7 @@ import {
   locateInProject,
   onAbort,
 } from '@moult/operator/internal/cluster';
-import { toFailure } from '@moult/operator/internal/errors';
+import { toFailure } from '@moult/operator/internal/output';
 import { CommandFailed } from '@moult/service';
 import { eventBody } from '../command-line/json-output.js';
 import { listServices } from '../command-line/services.js';
@@ -120,13 +120,7 @@ function createFrontend(
     onResult: () => undefined,
     openInterrupts: () => onAbort(stop),
     // Safety rule: `io.confirm` does not approve nodes, because a program may answer yes to everything. The run pauses instead.
-    terminal: (signal) => ({
-      input: Readable.from([]),
-      output: screen,
-      answers: false,
-      onCtrlC: () => undefined,
-      signal,
-    }),
+    openPrompt: () => null,
   };
 }
 

@@ -28,7 +28,7 @@ export function installSteps(manager: PackageManager, depth = 1): string {
     ...(manager.name === 'pnpm' ? ['      - uses: pnpm/action-setup@v4', ...version] : []),
     '      - uses: actions/setup-node@v4',
     // The action's cache would run Yarn before Corepack has selected its version.
-    `        with: { node-version: 22${manager.name === 'yarn' ? '' : `, cache: ${manager.name}`} }`,
+    `        with: { node-version: 26${manager.name === 'yarn' ? '' : `, cache: ${manager.name}`} }`,
     '      - name: Install',
     '        run: |',
     ...installCommands(manager).map((command) => `          ${command}`),

@@ -2,9 +2,9 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { variable } from '@moult/aws/internal';
 import { descriptionsIn, locateSkeleton, shippedDescriptions } from '@moult/described-service/internal/files';
-import { recordResult, reportOutcome, say } from '@moult/operator/internal/errors';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { builtInServices } from '../built-in.js';
+import { say, recordResult, sayOutcome } from '../output/say.js';
 
 /** Runs `moult service init`: writes `NAME.moult.yaml` into a folder, unless that service has a description there. */
 export async function initDescription(
@@ -21,7 +21,7 @@ export async function initDescription(
   say(`wrote ${file}; replace its example values`);
   recordResult({ files: [file] });
   const moult = variable(environment, 'MOULT_COMMAND') ?? 'npx moult';
-  reportOutcome({ say }, { lines: [], next: `${moult} service check ${name}` });
+  sayOutcome({ lines: [], next: `${moult} service check ${name}` });
   return 0;
 }
 

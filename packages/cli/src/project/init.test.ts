@@ -104,7 +104,7 @@ test.each([
   ],
   [{ 'pnpm-lock.yaml': "lockfileVersion: '6.0'" }, /version: 8 }/],
   [{ 'package.json': '{ "packageManager": "pnpm@9.1.0" }' }, /pnpm\/action-setup@v4\n +- uses/],
-  [{ 'yarn.lock': '# yarn lockfile v1' }, /node-version: 22 }[^]*yarn install --frozen-lockfile/],
+  [{ 'yarn.lock': '# yarn lockfile v1' }, /node-version: 26 }[^]*yarn install --frozen-lockfile/],
   [{ 'yarn.lock': '__metadata:\n  version: 8' }, /yarn install --immutable/],
   [{ 'package.json': '{ "packageManager": "yarn@4.5.0" }' }, /corepack enable\n.*yarn install --immutable/],
 ])('the workflow of a project with %j uses its package manager', async (files, steps) => {

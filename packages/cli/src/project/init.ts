@@ -10,11 +10,11 @@ import {
   type DefinedInvocation,
   loadClusters,
 } from '@moult/operator/internal';
-import { recordResult, say, reportOutcome } from '@moult/operator/internal/errors';
 import { findNearest } from '@moult/operator/internal/catalogue';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { githubFiles } from './github-workflows.js';
 import { packageManagerOf } from './package-manager.js';
+import { say, recordResult, sayOutcome } from '../output/say.js';
 
 interface InitOptions {
   readonly name?: string;
@@ -50,10 +50,10 @@ export async function init(invocation: DefinedInvocation, service: string | unde
   for (const path of Object.keys(files)) say(`wrote ${path}`);
   recordResult({ files: Object.keys(files) });
   if (service !== undefined)
-    reportOutcome(
-      { say },
-      { lines: [], next: `${variable(invocation.environment, 'MOULT_COMMAND') ?? 'npx moult'} rehearse` },
-    );
+    sayOutcome({
+      lines: [],
+      next: `${variable(invocation.environment, 'MOULT_COMMAND') ?? 'npx moult'} rehearse`,
+    });
   return 0;
 }
 

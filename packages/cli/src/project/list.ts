@@ -4,10 +4,10 @@ import {
   type DefinedInvocation,
   loadClusters,
   parseChecks,
-  printJson,
   selectClusters,
 } from '@moult/operator/internal';
 import { CommandFailed, type ExitCode } from '@moult/service';
+import { printJson } from '../output/say.js';
 
 /** One cluster in one environment, as `list --json` prints it. */
 interface ListEntry {

@@ -17,7 +17,7 @@ import { readPosition } from './recovery.js';
 
 const { rootPassword, operatorPassword } = operatorSecretNames;
 
-/** The size limit of `save`, which holds the snapshot in memory. A buffer of Node.js 20 has at most 4 GiB. */
+/** The size limit of `save`, which holds the snapshot in memory. */
 const maxBytes = 3 * 1024 ** 3;
 
 /**

@@ -7,7 +7,7 @@ import type { GrpcAnswer } from './transport.js';
 /** Makes one gRPC call to an HTTP/2 server over an in-memory stream. */
 async function calling(answer: (stream: ServerHttp2Stream, asked: Buffer) => void): Promise<GrpcAnswer> {
   const server = createServer();
-  server.on('stream', (stream) => {
+  server.on('stream', (stream: ServerHttp2Stream) => {
     const chunks: Buffer[] = [];
     stream.on('error', () => undefined);
     stream.on('data', (chunk: Buffer) => chunks.push(chunk));

@@ -114,7 +114,7 @@ async function importFile(file: string, modules: ProvidedModules): Promise<objec
 }
 
 /**
- * Compiles the definition, because Node 20 cannot load TypeScript. The definition imports this running image builder: loading a second copy
+ * Compiles the definition, because Node.js loads no TypeScript below `node_modules`. The definition imports this running image builder: loading a second copy
  * would take longer than the rest of an unchanged build, and the bundled `moult` package has no separate copy.
  */
 async function importCompiled(file: string, source: string, modules: ProvidedModules): Promise<object> {

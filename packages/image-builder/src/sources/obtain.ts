@@ -41,7 +41,7 @@ export interface FetchContext {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Downloads a variant. Throws {@link Unreachable} if it is unavailable. */
+/** Downloads a variant. Throws `Unreachable` if it is unavailable. */
 export type Fetcher = (variant: SourceVariant, context: FetchContext) => Promise<Buffer>;
 
 /** Options for downloading sources. */
@@ -182,7 +182,7 @@ async function obtainFromRelease(
   }
 }
 
-/** Converts an {@link Unreachable} error into a fallback reason, and rethrows any other error. */
+/** Converts an `Unreachable` error into a fallback reason, and rethrows any other error. */
 function missedRelease(error: unknown, place: string, what: string): Omit<Missed, 'origin'> {
   if (!(error instanceof Unreachable)) throw error;
   // A missing file probably means a mistyped version, which must not fall back to another version.

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { decide, type ArmedFault, type FaultyCall } from './decide.js';
 import type { Fault } from './fault.js';

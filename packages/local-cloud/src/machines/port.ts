@@ -33,7 +33,7 @@ export interface Software {
 
 /** Manages one bridge per VPC, with a blackhole route that keeps traffic to its CIDR block on this host. */
 export interface NetworkHost {
-  /** Fails with {@link HostConflict} when the CIDR overlaps a route or bridge that the host already has. */
+  /** Fails with `HostConflict` when the CIDR overlaps a route or bridge that the host already has. */
   create(vpcId: string, cidr: string): Promise<void>;
   remove(vpcId: string): Promise<void>;
   /** `http://<router of the VPC>:<port>`, where machines reach the cloud's endpoint; undefined when the host has none. */
@@ -101,7 +101,7 @@ export interface MachineControl {
    */
   setAddresses(instanceId: string, privateIps: readonly string[]): Promise<void>;
   /**
-   * Replaces the instance's public address; undefined removes it. Fails with {@link HostConflict} if the address is in use or outside
+   * Replaces the instance's public address; undefined removes it. Fails with `HostConflict` if the address is in use or outside
    * 198.18.0.0/15.
    */
   setPublicAddress(instanceId: string, publicIp: string | undefined): Promise<void>;

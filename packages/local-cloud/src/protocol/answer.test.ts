@@ -1,5 +1,5 @@
 import { XMLParser } from 'fast-xml-parser';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { answerXml, errorXml, items } from './answer.js';
 import { ApiError } from './error.js';

@@ -23,10 +23,8 @@ const entities: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', 
 
 /** Escapes markup, and drops the control characters that XML 1.0 cannot represent. */
 function escapeXml(text: string): string {
-  return (
-    text
-      // oxlint-disable-next-line no-control-regex -- exactly the characters that XML 1.0 forbids
-      .replaceAll(/[\u0000-\u0008\u000b\u000c\u000e-\u001f\ufffe\uffff]/g, '')
-      .replaceAll(/[&<>\r]/g, (character) => entities[character] ?? '')
-  );
+  return text
+    // oxlint-disable-next-line no-control-regex -- exactly the characters that XML 1.0 forbids
+    .replaceAll(/[\u0000-\u0008\u000b\u000c\u000e-\u001f\ufffe\uffff]/g, '')
+    .replaceAll(/[&<>\r]/g, (character) => entities[character] ?? '');
 }

@@ -26,7 +26,7 @@ export function connectionOptions(address: Address, { dial, tls }: HttpTransport
 }
 
 /**
- * HTTP/1.1 to one member. It uses `node:http`, because Node.js 20's `fetch` cannot use an existing stream. Reads through a stable `dial`
+ * HTTP/1.1 to one member. It uses `node:http`, because the built-in `fetch` cannot use an existing stream. Reads through a stable `dial`
  * reuse connections. Safety rule: any other request opens its own, because a reused one may be broken, and it would be unknown whether the
  * request was sent.
  */

@@ -6,14 +6,15 @@ import { newClients } from '@moult/aws';
 import type { ClientOptions } from '@moult/aws/internal';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { withAccount } from '../adopted/cluster/account.js';
-import { neverInterrupted } from '../program/interrupts.js';
-import { runPreflightChecks } from '../provisioned/commands/preflight.js';
-import { setUpAccount } from '../provisioned/commands/setup.js';
+import { neverInterrupted } from '../messages/interrupts.js';
+import { runPreflightChecks } from '../commands/preflight/preflight.js';
+import { setUpAccount } from '../commands/setup/setup.js';
 import { openSession, type SessionOptions } from '../provisioned/session/open-session.js';
 import { Terraform } from '../provisioned/terraform/terraform.js';
 import { awsClients } from '../testing/aws-clients.js';
 import { recordedSession } from '../testing/recorded-session.js';
 import type { CloudAccess } from './cloud-access.js';
+import { createTestFrontend } from '../testing/test-frontend.js';
 import * as commandSetup from './command-setup.js';
 
 beforeEach(() => {
@@ -66,6 +67,7 @@ function openAws(owner: string, { deniesHead = false } = {}) {
 function sessionOptions(cloud: CloudAccess, settings: object): SessionOptions {
   const { config, release, hints } = recordedSession().session;
   return {
+    frontend: createTestFrontend(),
     config: { ...config, stateBucket: 'state', ...settings },
     release,
     cloud,
@@ -88,10 +90,13 @@ async function writeAsAdopted(cloud: CloudAccess, settings: object = {}): Promis
   vi.spyOn(commandSetup, 'withCloud').mockImplementation((_, work) => work(cloud, neverInterrupted()));
   const options = { region: 'eu-central-1', stateBucket: 'state', ...settings };
   const { hints } = recordedSession().session;
-  await withAccount({ options, hints, environment: {}, services: [] }, async ({ clients }) => {
-    await clients.s3.send(write());
-    return 0;
-  });
+  await withAccount(
+    { options, hints, environment: {}, services: [], frontend: createTestFrontend() },
+    async ({ clients }) => {
+      await clients.s3.send(write());
+      return 0;
+    },
+  );
 }
 
 const refusal = { reasons: ['state-bucket-owner'] };

@@ -1,5 +1,5 @@
 import { packageCommand, variable } from '@moult/aws/internal';
-import type { Config } from '../config/config.js';
+import type { Config } from './settings/config.js';
 import { CommandFailed } from '@moult/service';
 import { accessFrom, accessTo, type CloudAccess, type LocalEndpoint } from './cloud-access.js';
 

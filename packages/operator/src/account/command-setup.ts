@@ -1,12 +1,11 @@
 import { CommandFailed } from '@moult/service';
-import type { Config } from '../config/config.js';
-import { configFlags } from '../config/flags.js';
-import { loadConfigFile } from '../config/load.js';
-import { mergeConfig } from '../config/merge.js';
-import { promptForLine } from '../program/confirm.js';
-import type { Frontend } from '../program/frontend.js';
-import type { Interrupts } from '../program/interrupts.js';
-import type { CommandHints } from '../render/command-hints.js';
+import type { Config } from './settings/config.js';
+import { configFlags } from './settings/flags.js';
+import { loadConfigFile } from './settings/load.js';
+import { mergeConfig } from './settings/merge.js';
+import type { Frontend } from '../messages/frontend.js';
+import type { Interrupts } from '../messages/interrupts.js';
+import type { CommandHints } from '../messages/command-hints.js';
 import type { CloudAccess } from './cloud-access.js';
 import { selectCloud } from './cloud-for.js';
 import { withKnownExpiry } from './credentials-expiry.js';
@@ -81,7 +80,7 @@ export function withVariables(cloud: CloudAccess, environment: CommandStart['env
 
 /** Tries to establish the expiry of temporary credentials, prompting on the terminal if there is one. */
 function askForExpiry(cloud: CloudAccess, frontend: Frontend, { first }: Interrupts): Promise<CloudAccess> {
-  const terminal = frontend.terminal(first);
-  const question = terminal.answers ? (text: string) => promptForLine(terminal, `${text} `) : null;
+  const prompt = frontend.openPrompt(first);
+  const question = prompt && ((text: string) => prompt(`${text} `));
   return withKnownExpiry(cloud, { say: frontend.say, question, now: () => new Date() });
 }

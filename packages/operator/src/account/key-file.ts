@@ -1,5 +1,5 @@
 import { parseHostKey, listPublicKeys, SshFailed } from '@moult/aws/internal';
-import { readTextFile } from '../program/read-text-file.js';
+import { readTextFile } from './read-text-file.js';
 
 /** Size limit of a key file (MiB). A key has a few kilobytes. */
 const longestKey = 1;

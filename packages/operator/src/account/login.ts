@@ -8,13 +8,13 @@ import {
   variable,
 } from '@moult/aws/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
-import { shellWord } from '../render/shell-word.js';
+import { shellWord } from '../messages/shell-word.js';
 import { CommandFailed } from '@moult/service';
-import type { Config } from '../config/config.js';
-import { nameFlagAndVariable } from '../config/sources.js';
+import type { Config } from './settings/config.js';
+import { nameFlagAndVariable } from './settings/sources.js';
 import { type KeyFile, readKeyFile } from './key-file.js';
 import { readSshKeyPaths } from './ssh-config.js';
-import { formatAwsCommand } from '../render/aws-command.js';
+import { formatAwsCommand } from '../messages/aws-command.js';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 

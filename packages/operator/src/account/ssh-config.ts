@@ -1,7 +1,7 @@
 import { userInfo } from 'node:os';
 import { basename, dirname, isAbsolute, join } from 'node:path';
 import { glob } from 'tinyglobby';
-import { readTextFile } from '../program/read-text-file.js';
+import { readTextFile } from './read-text-file.js';
 
 /** The user's SSH key locations: `IdentityFile` and `IdentityAgent` of all hosts. */
 export interface SshKeyPaths {

@@ -1,6 +1,6 @@
 import { type SshLogin, readVia, type SshAuth, userSshRoute, viaTarget } from '@moult/aws/internal';
-import type { Config } from '../config/config.js';
-import { childEnvironment } from '../program/child-environment.js';
+import type { Config } from './settings/config.js';
+import { childEnvironment } from './child-environment.js';
 import { type CloudAccess, commandVariables } from './cloud-access.js';
 
 /** How SSH reaches a cluster's instances from this machine. */

@@ -5,9 +5,9 @@ import {
   expectBucketOwner,
   packageCommand,
 } from '@moult/aws/internal';
-import { shellWord } from '../render/shell-word.js';
+import { shellWord } from '../messages/shell-word.js';
 import { CommandFailed } from '@moult/service';
-import type { Config } from '../config/config.js';
+import type { Config } from './settings/config.js';
 import type { CloudAccess } from './cloud-access.js';
 import { defaultStateBucket } from './default-state-bucket.js';
 

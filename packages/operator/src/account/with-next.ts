@@ -1,4 +1,4 @@
-import type { CommandHints } from '../render/command-hints.js';
+import type { CommandHints } from '../messages/command-hints.js';
 import { CommandFailed } from '@moult/service';
 
 /** Turns an interruption into a failure that names the command to resume with. Pure. */

@@ -23,7 +23,7 @@ import {
   type TerraformInstances,
 } from './survey/terraform-state.js';
 import { CommandFailed } from '@moult/service';
-import { CommandStopped, reportOutcome } from '../program/outcome.js';
+import { CommandStopped, reportOutcome } from '../messages/outcome.js';
 
 /** The input of `moult adopt`. */
 export interface AdoptRequest {

@@ -1,8 +1,8 @@
 import { variable } from '@moult/aws/internal';
-import { configFlags } from '../config/flags.js';
-import { sources } from '../config/sources.js';
-import { shellWord } from '../render/shell-word.js';
-import type { CommandHints } from '../render/command-hints.js';
+import { configFlags } from '../account/settings/flags.js';
+import { sources } from '../account/settings/sources.js';
+import { shellWord } from '../messages/shell-word.js';
+import type { CommandHints } from '../messages/command-hints.js';
 
 /** The invocation of a command for an adopted cluster. */
 interface AdoptedCommand {

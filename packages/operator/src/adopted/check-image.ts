@@ -3,7 +3,7 @@ import { S3Pins } from '@moult/aws';
 import { makeTrialMachine, packNodeFiles, tryImage } from '@moult/aws/internal';
 import { errorMessage, type Image } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
-import { CommandStopped } from '../program/outcome.js';
+import { CommandStopped } from '../messages/outcome.js';
 import type { Account } from './cluster/account.js';
 import { loadAdoptableService } from './cluster/services.js';
 import { type AdoptedCluster, adoptedPlace, splitByUnit } from './cluster/record.js';

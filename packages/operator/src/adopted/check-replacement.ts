@@ -1,7 +1,7 @@
 import { dryRunReplacement } from '@moult/aws/internal';
 import type { Plan } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
-import { cautionLine } from '../render/plan-lines.js';
+import { cautionLine } from '../messages/plan-lines.js';
 import type { Account } from './cluster/account.js';
 import type { AdoptedCluster } from './cluster/record.js';
 

@@ -2,20 +2,20 @@ import { rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { removeObjects } from '@moult/aws/internal';
 import { CommandFailed } from '@moult/service';
-import { observeCurrentRun } from '../operations/current-run.js';
+import { observeCurrentRun } from '../state/current-run.js';
 import {
   describeUnfinished,
   readFinalizations,
   unfinishedFinalization,
-} from '../operations/finalization-record.js';
-import { listRecords } from '../operations/records.js';
-import { admitCommand } from '../operations/with-operation.js';
+} from '../state/finalization-record.js';
+import { listRecords } from '../state/records.js';
+import { admitCommand } from '../state/with-operation.js';
 import type { Account } from './cluster/account.js';
 import { type AdoptedCluster, listAdopted, readAdopted } from './cluster/record.js';
 import { runRecordsOf } from './managed-adopted.js';
 import { leaveSnapshots } from './old-snapshots.js';
 import { rememberRoots } from './remembered-roots.js';
-import { undoLines } from '../render/describe-run-end.js';
+import { undoLines } from '../messages/describe-run-end.js';
 import { removeSentinels } from './sentinels.js';
 import { resumeGroups } from './suspended-groups.js';
 import { withAdoptedLease } from './with-adopted-lease.js';

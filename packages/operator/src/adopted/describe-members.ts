@@ -8,12 +8,12 @@ import {
   type Progress,
   warningsOf,
 } from '@moult/rolling-upgrade/internal';
-import { formatAgents, summariseAgents } from '../render/agent-lines.js';
-import { formatDataRepairs, summariseDataRepairs } from '../render/data-repair-lines.js';
-import { leadershipLine, leadershipOf } from '../render/leadership.js';
-import { cautionLine } from '../render/plan-lines.js';
-import { renameRoles, type RoleNames } from '../render/role-names.js';
-import { formatNodeHints } from '../render/ssh-command.js';
+import { formatAgents, summariseAgents } from '../messages/agent-lines.js';
+import { formatDataRepairs, summariseDataRepairs } from '../messages/data-repair-lines.js';
+import { leadershipLine, leadershipOf } from '../messages/leadership.js';
+import { cautionLine } from '../messages/plan-lines.js';
+import { renameRoles, type RoleNames } from '../messages/role-names.js';
+import { formatNodeHints } from '../messages/ssh-command.js';
 import { sayUnencryptedSnapshots } from '../rollout/local-snapshots.js';
 import type { Described } from '../rollout/managed-cluster.js';
 import { type AdoptedSession, observeAdopted } from './adopted-target.js';

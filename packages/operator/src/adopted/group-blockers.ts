@@ -1,9 +1,9 @@
 import { GroupSuspension, type ScalingGroupState } from '@moult/aws/internal';
-import { shellWord } from '../render/shell-word.js';
+import { shellWord } from '../messages/shell-word.js';
 import type { Account } from './cluster/account.js';
 import type { AdoptedCluster } from './cluster/record.js';
 import type { Finding } from './survey/finding.js';
-import { formatAwsCommand } from '../render/aws-command.js';
+import { formatAwsCommand } from '../messages/aws-command.js';
 
 type Nodes = Pick<AdoptedCluster, 'nodes'>;
 

@@ -7,9 +7,8 @@ import type {
 } from '../rollout/managed-cluster.js';
 import { readCallerIdentity } from '@moult/aws/internal';
 import { CommandFailed } from '@moult/service';
-import { memoize } from '../program/memoize.js';
-import { frontendOf } from '../program/frontend.js';
-import { observeCurrentRun, isRunnerGone, type RunRecords, runUnderWay } from '../operations/current-run.js';
+import { memoize } from '../account/memoize.js';
+import { observeCurrentRun, isRunnerGone, type RunRecords, runUnderWay } from '../state/current-run.js';
 import { rollBackCluster } from '../rollout/rollback.js';
 import { runSituation } from '../rollout/situation.js';
 import { adoptedDeployment, type AdoptedSession, adoptedTarget, observeAdopted } from './adopted-target.js';
@@ -56,7 +55,7 @@ export async function readManagedAdopted(
   const acceptedLosses = options.acceptLoss;
   const connect = memoize(async () => ({ account, cluster, acceptedLosses, opened: await open() }));
   const { holder, say, hints, interrupts, now } = account;
-  const frontend = frontendOf(account);
+  const frontend = account.frontend;
   // Only the wording depends on the service here, and `pause` must work even if it cannot be loaded.
   const service = await loadAdoptableService(account.services, cluster.service).catch(() => undefined);
   const runner: Runner = {

@@ -5,7 +5,7 @@ import {
   type ObservedService,
 } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
-import { pollForLastAnswer } from '../program/last-answer.js';
+import { pollForLastAnswer } from '../account/last-answer.js';
 import { refuseDowntime } from '../rollout/accepted-downtime.js';
 import { refuseLoss, selectLost } from '../rollout/state-at-risk.js';
 

@@ -1,5 +1,5 @@
 import { pinHostKeys } from './adopt.js';
-import { CommandStopped, createDecline } from '../program/outcome.js';
+import { CommandStopped, createDecline } from '../messages/outcome.js';
 import { emptyObservation } from '../rollout/members.js';
 import { recordAcceptedLoss } from '../rollout/record-loss.js';
 import type { Account } from './cluster/account.js';

@@ -8,7 +8,7 @@ import type { KnownRoot } from '@moult/rolling-upgrade/internal';
 import { prunableSnapshots } from '../rollout/prunable-snapshots.js';
 import type { Account } from './cluster/account.js';
 import type { AdoptedCluster } from './cluster/record.js';
-import { formatAwsCommand } from '../render/aws-command.js';
+import { formatAwsCommand } from '../messages/aws-command.js';
 
 /** The volume snapshots that upgrades of an adopted cluster took for rollback. */
 export function listUpgradeSnapshots(

@@ -17,7 +17,7 @@ import {
   type ObservedService,
   settingsSchema,
 } from '@moult/rolling-upgrade/internal';
-import { journalOf } from '../operations/current-run.js';
+import { journalOf } from '../state/current-run.js';
 import { DeadlineExtension, type ExtensiblePorts } from '../rollout/observe-until-healthy.js';
 import type {
   ClusterConnection,
@@ -26,13 +26,13 @@ import type {
   MarkerWrites,
   ServiceDefinition,
 } from '@moult/service';
-import { openLease } from '../operations/lease.js';
-import { memoize } from '../program/memoize.js';
-import { runnerClock } from '../program/runner-clock.js';
-import { stableDials } from '../program/stable-dials.js';
+import { openLease } from '../state/lease.js';
+import { memoize } from '../account/memoize.js';
+import { runnerClock } from '../account/runner-clock.js';
+import { stableDials } from '../account/stable-dials.js';
 import type { DamageTable } from '../rollout/damaging-version.js';
 import { provideSnapshotKey } from '../rollout/snapshot-key.js';
-import type { RoleNames } from '../render/role-names.js';
+import type { RoleNames } from '../messages/role-names.js';
 import type { Account } from './cluster/account.js';
 import { expiryLines, readShownCertificates, type Shown } from './certificate-ends.js';
 import { openMachineSessions } from './machine-sessions.js';

@@ -1,6 +1,6 @@
 import type { ObservationPorts, Progress } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
-import { type CommandHints, reasonPlaceholder } from '../render/command-hints.js';
+import { type CommandHints, reasonPlaceholder } from '../messages/command-hints.js';
 
 /**
  * Refuses to abort a halted run while a member is stopped and its old root volume, which a rollback needs, has no snapshot yet.

@@ -1,7 +1,7 @@
 import { PutObjectCommand } from '@aws-sdk/client-s3';
 import { knownRoots } from '@moult/rolling-upgrade';
 import { expect, test } from 'vitest';
-import { openLease } from '../operations/lease.js';
+import { openLease } from '../state/lease.js';
 import { assignCluster } from '../rollout/admit-action.js';
 import { controlRun } from '../rollout/control-run.js';
 import { planRollout } from '../rollout/plan-rollout.js';

@@ -3,7 +3,7 @@ import { listRootTasks } from '@moult/aws/internal';
 import { knownRoots } from '@moult/rolling-upgrade';
 import type { KnownRoot, Progress } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
-import { cautionLine } from '../render/plan-lines.js';
+import { cautionLine } from '../messages/plan-lines.js';
 import { previousTarget, type RolloutTarget, toRollbackTarget } from './choose-image.js';
 import type { Account } from './cluster/account.js';
 import { type AdoptedCluster, adoptedPlace } from './cluster/record.js';

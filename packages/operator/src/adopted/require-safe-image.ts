@@ -1,7 +1,7 @@
 import { makeMachineWithoutData, listOverwrittenFiles, tryEmptyStart } from '@moult/aws/internal';
 import { errorMessage, type Image } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
-import { cautionLine } from '../render/plan-lines.js';
+import { cautionLine } from '../messages/plan-lines.js';
 import type { Account } from './cluster/account.js';
 import { type AdoptedCluster, splitByUnit } from './cluster/record.js';
 import { dropInLines, ofAllNodes } from './image-requirements.js';

@@ -1,6 +1,6 @@
 import { listRuns } from '@moult/aws/internal';
 import { errorMessage, isDescribed, nothingYet, type Plan, replay } from '@moult/rolling-upgrade/internal';
-import { journalOf } from '../operations/current-run.js';
+import { journalOf } from '../state/current-run.js';
 import type { Account } from './cluster/account.js';
 import { runRecordsOf } from './managed-adopted.js';
 import { openAdopted } from './open-adopted.js';

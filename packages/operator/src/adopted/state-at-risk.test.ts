@@ -1,10 +1,10 @@
 import { S3SettingsJournal } from '@moult/aws/internal';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { observeCurrentRun } from '../operations/current-run.js';
+import { observeCurrentRun } from '../state/current-run.js';
 import { assignCluster } from '../rollout/admit-action.js';
 import { planRollout, upgradeRequest } from '../rollout/plan-rollout.js';
 import { startRun } from '../rollout/run-rollout.js';
-import { switchOverAdopted } from '../switchover/switchover-commands.js';
+import { switchOverAdopted } from '../commands/switchover/switchover-commands.js';
 import { adoptable } from '../testing/adopted-account.js';
 import { type AdoptedScenario, adoptedScenario, managedOf } from '../testing/adopted-scenario.js';
 import { adoptedTarget } from './adopted-target.js';

@@ -14,11 +14,11 @@ import { errorMessage, type Guests, type RunEnd } from '@moult/rolling-upgrade/i
 import { z } from 'zod';
 import { CommandFailed } from '@moult/service';
 import { readObject } from '../account/read-object.js';
-import { shellWord } from '../render/shell-word.js';
+import { shellWord } from '../messages/shell-word.js';
 import type { Account } from './cluster/account.js';
 import { type AdoptedCluster, adoptedPlace } from './cluster/record.js';
 import { groupsOf, markHealthyCommand } from './group-blockers.js';
-import { formatAwsCommand } from '../render/aws-command.js';
+import { formatAwsCommand } from '../messages/aws-command.js';
 
 /** An entry of `held-groups.json`, the list of Auto Scaling processes that Moult has suspended. */
 interface NotedGroup extends SuspendedGroup {

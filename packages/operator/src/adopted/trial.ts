@@ -11,7 +11,7 @@ import {
 } from '@moult/aws/internal';
 import type { Image } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
-import { pollForLastAnswer } from '../program/last-answer.js';
+import { pollForLastAnswer } from '../account/last-answer.js';
 import type { Account } from './cluster/account.js';
 import type { AdoptedCluster } from './cluster/record.js';
 import { openMachineSessions } from './machine-sessions.js';

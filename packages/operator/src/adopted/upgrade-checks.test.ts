@@ -2,7 +2,7 @@ import { etcd } from '@moult/etcd-probe/service';
 import { type ObservationPorts, nothingYet, type Progress } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
 import { type CommandFailed } from '@moult/service';
-import type { ObservedRun } from '../operations/current-run.js';
+import type { ObservedRun } from '../state/current-run.js';
 import { planRollout } from '../rollout/plan-rollout.js';
 import { upgradeCluster } from '../rollout/upgrade.js';
 import { managedOf } from '../testing/adopted-scenario.js';

@@ -1,7 +1,7 @@
 import { gated, withThrottleRetry } from '@moult/aws/internal';
-import type { LeaseName } from '../operations/lease.js';
-import type { OperationCommand } from '../operations/operation.js';
-import { withOperation } from '../operations/with-operation.js';
+import type { LeaseName } from '../state/lease.js';
+import type { OperationCommand } from '../state/operation.js';
+import { withOperation } from '../state/with-operation.js';
 import type { Account } from './cluster/account.js';
 import { type AdoptedCluster, adoptedPlace } from './cluster/record.js';
 

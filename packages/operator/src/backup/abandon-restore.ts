@@ -1,6 +1,6 @@
 import { CommandFailed } from '@moult/service';
-import { describeOperation } from '../operations/describe-operation.js';
-import { readRestoreBlocker, readUnfinishedRestore } from '../operations/restore-record.js';
+import { describeOperation } from '../state/describe-operation.js';
+import { readRestoreBlocker, readUnfinishedRestore } from '../state/restore-record.js';
 import { admitSession } from '../provisioned/session/admit-session.js';
 import { type ClusterSession, recordsOf } from '../provisioned/session/cluster-session.js';
 import { withClusterLease } from '../provisioned/stack/with-cluster-lease.js';

@@ -7,7 +7,7 @@ import { Scenario, simRules } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
 import { manageBackups } from './backup.js';
 import { type ClusterSession, recordsOf } from '../provisioned/session/cluster-session.js';
-import { observeCurrentRun } from '../operations/current-run.js';
+import { observeCurrentRun } from '../state/current-run.js';
 import { BackupAccount } from '../testing/backup-account.js';
 import { recordHaltedRun, recordRun } from '../testing/stopped-run.js';
 import { readBackup } from './backup-content.js';

@@ -1,7 +1,7 @@
 import { poll } from '@moult/aws/internal';
 import { CommandFailed, requireCapability } from '@moult/service';
-import { openLease } from '../operations/lease.js';
-import { withOperation } from '../operations/with-operation.js';
+import { openLease } from '../state/lease.js';
+import { withOperation } from '../state/with-operation.js';
 import type { CommandSession } from '../provisioned/session/admit-session.js';
 import { type ClusterSession, recordsOf } from '../provisioned/session/cluster-session.js';
 

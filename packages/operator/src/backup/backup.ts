@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { BackupManifest } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { CommandFailed, requireCapability } from '@moult/service';
-import { createDecline } from '../program/outcome.js';
+import { createDecline } from '../messages/outcome.js';
 import { withBorrowedSsh } from '../provisioned/rollout/open-ssh.js';
 import { admitSession, assignCommand, type CommandSession } from '../provisioned/session/admit-session.js';
 import {
@@ -11,7 +11,7 @@ import {
   readCurrentStackState,
 } from '../provisioned/session/cluster-session.js';
 import { withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
-import { columnLines } from '../render/column-lines.js';
+import { columnLines } from '../messages/column-lines.js';
 import type { Confirm } from '../rollout/confirm-write-loss.js';
 import { withBackupLease } from './backup-leases.js';
 import { openSsh, readRunningStack } from './cluster-state.js';

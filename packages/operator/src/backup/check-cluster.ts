@@ -1,6 +1,6 @@
 import { listClusterInstances, tagKeys, tagOf } from '@moult/aws/internal';
 import { CommandFailed } from '@moult/service';
-import { readRestoreBlocker } from '../operations/restore-record.js';
+import { readRestoreBlocker } from '../state/restore-record.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
 import { chooseImage } from '../provisioned/session/choose-image.js';
 import { type ClusterSession, recordsOf, clusterId } from '../provisioned/session/cluster-session.js';

@@ -5,8 +5,8 @@ import { CommandFailed } from '@moult/service';
 import { nodesOf } from '../provisioned/engine/release-of.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
 import { clusterLabel, type ClusterSession, recordsOf } from '../provisioned/session/cluster-session.js';
-import { renameRoles } from '../render/role-names.js';
-import { observeCurrentRun } from '../operations/current-run.js';
+import { renameRoles } from '../messages/role-names.js';
+import { observeCurrentRun } from '../state/current-run.js';
 import { emptyObservation } from '../rollout/members.js';
 import { observeUntilHealthy } from '../rollout/observe-until-healthy.js';
 

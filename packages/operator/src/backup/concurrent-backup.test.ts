@@ -3,7 +3,7 @@ import { DescribeSnapshotsCommand } from '@aws-sdk/client-ec2';
 import { PutObjectCommand } from '@aws-sdk/client-s3';
 import { S3RestoreJournal } from '@moult/aws/internal';
 import { expect, test, vi } from 'vitest';
-import { openLease } from '../operations/lease.js';
+import { openLease } from '../state/lease.js';
 import { assignCommand } from '../provisioned/session/admit-session.js';
 import { recordsLocation, recordsOf } from '../provisioned/session/cluster-session.js';
 import { withClusterLease } from '../provisioned/stack/with-cluster-lease.js';

@@ -5,7 +5,7 @@ import { newClients } from '@moult/aws';
 import { snapshotFolder } from '@moult/member-probe/internal';
 import { requireCapability } from '@moult/service';
 import { expect, test, vi } from 'vitest';
-import { listRecords } from '../operations/records.js';
+import { listRecords } from '../state/records.js';
 import { openRun } from '../provisioned/rollout/open-run.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';

@@ -10,7 +10,6 @@ import {
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { type Account, type AccountInvocation, withAccount } from '../adopted/cluster/account.js';
-import { frontendOf } from '../program/frontend.js';
 
 /** The operand and the option of `snapshot decrypt`. */
 export interface DecryptRequest {
@@ -51,7 +50,7 @@ async function writeDecrypted(account: Account, { file, out }: DecryptRequest): 
   await writeNewFile(path, snapshot, interrupts.first);
   say(`wrote ${path}`);
   say('The file holds all data unencrypted. Keep it out of Git, and delete it when you are done.');
-  frontendOf(account).onResult({ file: path });
+  account.frontend.onResult({ file: path });
 }
 
 /** Never replaces a file, and leaves none after a failure. */

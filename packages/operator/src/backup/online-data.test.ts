@@ -2,7 +2,7 @@ import { SshGuests } from '@moult/aws';
 import { S3RestoreJournal } from '@moult/aws/internal';
 import { CommandFailed, type KeptState } from '@moult/service';
 import { expect, test, vi } from 'vitest';
-import { readRestoreBlocker } from '../operations/restore-record.js';
+import { readRestoreBlocker } from '../state/restore-record.js';
 import { recordsLocation, recordsOf } from '../provisioned/session/cluster-session.js';
 import { FailingAccount } from '../testing/failing-account.js';
 import { createOnlineLoader } from '../testing/online-loader.js';

@@ -15,7 +15,7 @@ import {
   type RestoreContext,
   type RestorePreview,
 } from '@moult/service';
-import { readUnfinishedRestore } from '../operations/restore-record.js';
+import { readUnfinishedRestore } from '../state/restore-record.js';
 import { openObservedCluster } from '../provisioned/rollout/open-run.js';
 import { type ClusterSession, recordsOf, secretsOf } from '../provisioned/session/cluster-session.js';
 import { observeMembers, openSsh } from './cluster-state.js';

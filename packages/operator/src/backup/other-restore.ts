@@ -1,6 +1,6 @@
 import type { RestoreEntry } from '@moult/aws/internal';
 import type { CommandFailed } from '@moult/service';
-import { createRefusal } from '../operations/describe-operation.js';
+import { createRefusal } from '../state/describe-operation.js';
 import { assignCommand } from '../provisioned/session/admit-session.js';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 

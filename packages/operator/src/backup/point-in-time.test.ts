@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readUnfinishedRestore } from '../operations/restore-record.js';
+import { readUnfinishedRestore } from '../state/restore-record.js';
 import { secretsOf, recordsOf } from '../provisioned/session/cluster-session.js';
 import { archiveKey, ensureArchiveKey, openBackupKeys } from '../provisioned/stack/archive.js';
 import { ArchiveAccount } from '../testing/archive-account.js';

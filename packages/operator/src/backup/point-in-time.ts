@@ -2,7 +2,7 @@ import { CommandFailed } from '@moult/service';
 import { z } from 'zod';
 import { clusterLabel, type ClusterSession } from '../provisioned/session/cluster-session.js';
 import { archiveKey, openBackupKeys } from '../provisioned/stack/archive.js';
-import type { CommandHints } from '../render/command-hints.js';
+import type { CommandHints } from '../messages/command-hints.js';
 import type { Restorable } from './stored-backups.js';
 
 /** ISO 8601, or PostgreSQL's notation. A time without an offset is refused, because a wrong guess would restore another hour. */

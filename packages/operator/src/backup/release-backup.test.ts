@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import { upgradeWithBackup } from './release-backup.js';
-import * as operate from '../provisioned/commands/operate.js';
+import * as operate from '../provisioned/rollout/operate.js';
 import * as images from '../provisioned/session/choose-image.js';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 import { SimulatedOperator } from '../testing/simulated-operator.js';

@@ -1,4 +1,4 @@
-import { upgrade } from '../provisioned/commands/operate.js';
+import { upgrade } from '../provisioned/rollout/operate.js';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 import type { StackRequest } from '../provisioned/stack/stack-request.js';
 import { keepsData } from '../rollout/backup-choice.js';

@@ -3,7 +3,6 @@ import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { requireCapability } from '@moult/service';
 import type { ResolvedCluster } from '../definition/resolved.js';
-import { frontendOf } from '../program/frontend.js';
 import {
   type ClusterSession,
   readCurrentStackState,
@@ -73,7 +72,7 @@ export async function warnOfUnrestorableBackup(session: ClusterSession): Promise
   const { unrestorable } = await tryToAssess(session);
   if (unrestorable === undefined) return;
   session.say(describeUnrestorable(session, unrestorable));
-  frontendOf(session).onResult({ unrestorableBackup: unrestorable });
+  session.frontend.onResult({ unrestorableBackup: unrestorable });
 }
 
 /** Warns if the newest backup cannot be restored once this definition is applied. Never rejects. */

@@ -7,7 +7,7 @@ import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { type LoadInput, requireCapability } from '@moult/service';
 import { expect, test } from 'vitest';
 import { recordsLocation, recordsOf, secretsOf } from '../provisioned/session/cluster-session.js';
-import { journalOf } from '../operations/current-run.js';
+import { journalOf } from '../state/current-run.js';
 import type { FailingAccount } from '../testing/failing-account.js';
 import { clusterTags, stateKey } from '../testing/recorded-session.js';
 import { createAccount, newest, positions } from '../testing/recovery-setup.js';

@@ -1,6 +1,6 @@
 import { CommandFailed } from '@moult/service';
 import { expect, test } from 'vitest';
-import { onAbort } from '../program/interrupts.js';
+import { onAbort } from '../messages/interrupts.js';
 import type { FailingAccount } from '../testing/failing-account.js';
 import { createAccount, newest, nodes, positions, readNext } from '../testing/recovery-setup.js';
 import { restore } from './restore.js';

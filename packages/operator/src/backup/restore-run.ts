@@ -2,9 +2,9 @@ import { type RestoreEntry, type RestoreStage, S3RestoreJournal } from '@moult/a
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, requireCapability } from '@moult/service';
-import { updateRestoredRecords } from '../operations/records.js';
-import { readUnfinishedRestore } from '../operations/restore-record.js';
-import { fenceRuns } from '../operations/with-operation.js';
+import { updateRestoredRecords } from '../state/records.js';
+import { readUnfinishedRestore } from '../state/restore-record.js';
+import { fenceRuns } from '../state/with-operation.js';
 import { buildConnectionTarget, openObservedCluster } from '../provisioned/rollout/open-run.js';
 import { type ClusterSession, recordsLocation, recordsOf } from '../provisioned/session/cluster-session.js';
 import type { LeasedSession } from '../provisioned/stack/with-cluster-lease.js';

@@ -1,6 +1,6 @@
 import { dataPath, runAsRoot, volumeUseCommand } from '@moult/aws/internal';
 import { type BackupSupport, requireCapability, type RestoreContext } from '@moult/service';
-import { describeCauses } from '../diagnosis/remedies.js';
+import { describeCauses } from '../rollout/diagnosis/remedies.js';
 import { readRevokedLogins } from '../provisioned/logins/login-journal.js';
 import { RestoredLogins } from '../provisioned/logins/restored-logins.js';
 import { nodesOf } from '../provisioned/engine/release-of.js';

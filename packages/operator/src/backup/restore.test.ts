@@ -2,7 +2,7 @@ import { PutObjectCommand } from '@aws-sdk/client-s3';
 import { type BackupManifest, type RestoreStage, S3RestoreJournal } from '@moult/aws/internal';
 import { expect, test } from 'vitest';
 import { manageBackups } from './backup.js';
-import { neverInterrupted } from '../program/interrupts.js';
+import { neverInterrupted } from '../messages/interrupts.js';
 import { admitSession } from '../provisioned/session/admit-session.js';
 import { type ClusterSession, recordsLocation } from '../provisioned/session/cluster-session.js';
 import { recordedSession } from '../testing/recorded-session.js';

@@ -2,11 +2,10 @@ import { randomUUID } from 'node:crypto';
 import type { RestoreEntry } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { CommandFailed, type KeptState, requireCapability } from '@moult/service';
-import { readUnfinishedRestore } from '../operations/restore-record.js';
-import { admitCommand } from '../operations/with-operation.js';
-import { frontendOf } from '../program/frontend.js';
-import { createDecline } from '../program/outcome.js';
-import { create } from '../provisioned/commands/create.js';
+import { readUnfinishedRestore } from '../state/restore-record.js';
+import { admitCommand } from '../state/with-operation.js';
+import { createDecline } from '../messages/outcome.js';
+import { create } from '../provisioned/rollout/create.js';
 import { hasRecordsSince } from '../provisioned/logins/restored-logins.js';
 import { applyStack } from '../provisioned/rollout/apply-stack.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
@@ -128,7 +127,7 @@ async function restoreBackup(
     withClusterLease(creator?.session ?? session, (leased) => loadBackup(leased, job)),
   );
   session.say(`done: ${label} has the data of ${nameSource(chosen)}, and every member is healthy`);
-  frontendOf(session).onResult({ backup });
+  session.frontend.onResult({ backup });
   await sayApplicationSteps(session, manifest, job.restore);
   sayServiceSteps(session, cautions);
 }

@@ -1,7 +1,7 @@
 import { PutObjectCommand } from '@aws-sdk/client-s3';
 import { S3RestoreJournal } from '@moult/aws/internal';
 import { expect, test } from 'vitest';
-import { readUnfinishedRestore } from '../operations/restore-record.js';
+import { readUnfinishedRestore } from '../state/restore-record.js';
 import { admitSession } from '../provisioned/session/admit-session.js';
 import { recordsLocation, recordsOf } from '../provisioned/session/cluster-session.js';
 import type { FailingAccount } from '../testing/failing-account.js';

@@ -9,8 +9,7 @@ import {
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { Observation } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
-import { frontendOf } from '../program/frontend.js';
-import { knownNodes } from '../provisioned/commands/replace.js';
+import { knownNodes } from '../provisioned/rollout/replace.js';
 import { addInitialSize, isPartitioned } from '../provisioned/rollout/lost-replicas.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
 import { adviseDamagedSource, canRecover, diagnoseStack } from '../provisioned/rollout/repair-advice.js';
@@ -24,9 +23,9 @@ import {
 } from '../provisioned/session/cluster-session.js';
 import { defaults } from '../provisioned/session/resolve-settings.js';
 import { type LeasedSession, withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
-import { observeCurrentRun } from '../operations/current-run.js';
-import { readRestoreBlocker, readUnfinishedRestore } from '../operations/restore-record.js';
-import { createDecline } from '../program/outcome.js';
+import { observeCurrentRun } from '../state/current-run.js';
+import { readRestoreBlocker, readUnfinishedRestore } from '../state/restore-record.js';
+import { createDecline } from '../messages/outcome.js';
 import { openSsh, readRunningStack } from './cluster-state.js';
 import { createSourceRefusal } from './other-restore.js';
 import { checkCertificates, checkCredentials } from './restore-checks.js';
@@ -245,7 +244,7 @@ async function runRecovery(
   session.say(
     `done: ${clusterLabel(session.config)} has the data of ${[...new Set([source?.node, ...(kept ?? [])])].join(', ')}, and every member is healthy`,
   );
-  frontendOf(session).onResult({ survivor: source?.node });
+  session.frontend.onResult({ survivor: source?.node });
   sayServiceSteps(session, cautions);
 }
 

@@ -12,7 +12,7 @@ import { clusterPrefix } from '../provisioned/engine/open-cluster.js';
 import { isOut } from '../provisioned/engine/rebuild-member.js';
 import { clusterId, type ClusterSession } from '../provisioned/session/cluster-session.js';
 import { secretStores } from '../provisioned/session/cluster-stores.js';
-import { readEntries } from '../operations/current-run.js';
+import { readEntries } from '../state/current-run.js';
 import { keptMs, listLocalSnapshots } from '../rollout/local-snapshots.js';
 import { readSnapshotFile } from './backup-content.js';
 import type { Restorable } from './stored-backups.js';

@@ -13,7 +13,7 @@ import { openForObservation, SshPools } from '../provisioned/engine/open-cluster
 import { buildConnectionTarget } from '../provisioned/rollout/open-run.js';
 import { clusterId, type ClusterSession } from '../provisioned/session/cluster-session.js';
 import type { LeasedSession } from '../provisioned/stack/with-cluster-lease.js';
-import { renameRoles } from '../render/role-names.js';
+import { renameRoles } from '../messages/role-names.js';
 import { findBackupLeader } from './cluster-state.js';
 import { removeSourceVolumes, listRunningMembers, scriptTarget, sourceVolumesOf, stepMs } from './members.js';
 

@@ -1,8 +1,8 @@
 import { S3RestoreJournal } from '@moult/aws/internal';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { admissionTable, operationKinds } from '../operations/admit.js';
-import { openLease } from '../operations/lease.js';
-import { clusterRecords, listRecords } from '../operations/records.js';
+import { admissionTable, operationKinds } from '../state/admit.js';
+import { openLease } from '../state/lease.js';
+import { clusterRecords, listRecords } from '../state/records.js';
 import * as expiry from '../provisioned/rollout/expired-certificates.js';
 import { recordsLocation, recordsOf } from '../provisioned/session/cluster-session.js';
 import type { SimulatedOperator } from '../testing/simulated-operator.js';

@@ -1,5 +1,5 @@
 import { sayUnchecked, warnOfUnrestorableBackup } from '../backup/restorable-backups.js';
-import { loadRecordedSession } from '../defined/sessions.js';
+import { loadRecordedSession } from '../locate/recorded-sessions.js';
 import type { OpenProvisioned } from './command.js';
 
 /** After a successful change of a defined cluster, warns if it cannot load its newest backup. */

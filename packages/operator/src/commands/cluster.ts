@@ -145,8 +145,6 @@ function createReadMethods(
       let outcome: ReturnType<typeof use> | undefined;
       await run(connectCommand, {
         ...options,
-        command: [],
-        print: () => undefined,
         use: async (variables, signal) => {
           outcome = (async () => use(variables, signal))();
           await Promise.allSettled([outcome]);

@@ -1,7 +1,7 @@
 import type { Adopted } from '../adopted/with-managed.js';
-import type { DefinedCluster } from '../defined/context.js';
+import type { DefinedCluster } from '../locate/defined-cluster.js';
 import type { LocatedCluster, StartTraits } from '../locate/located-cluster.js';
-import type { Frontend } from '../program/frontend.js';
+import type { Frontend } from '../messages/frontend.js';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 import type { SessionOptions } from '../provisioned/session/open-session.js';
 import type { Confirm } from '../rollout/confirm-write-loss.js';

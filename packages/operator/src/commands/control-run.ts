@@ -1,7 +1,7 @@
 import { withManagedAdopted } from '../adopted/with-managed.js';
-import { controlDefined } from '../defined/control.js';
-import type { RunOptions } from '../locate/open-cluster.js';
-import { control } from '../provisioned/commands/control.js';
+import { controlDefined } from './resume/control-defined.js';
+import type { RunOptions } from './open-cluster.js';
+import { control } from './resume/control-provisioned.js';
 import { type ControlRequest, controlRun } from '../rollout/control-run.js';
 import { checkBackup } from './check-backup.js';
 import type { Implementation } from './command.js';

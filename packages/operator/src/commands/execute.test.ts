@@ -1,11 +1,10 @@
 import { CommandFailed } from '@moult/service';
 import { expect, test, vi } from 'vitest';
 import { locateByDefinition, type ThrowawayAccess } from '../locate/by-definition.js';
-import { processFrontend } from '../program/frontend.js';
-import { onAbort } from '../program/interrupts.js';
-import { CommandStopped } from '../program/outcome.js';
-import type { CommandHints } from '../render/command-hints.js';
-import { createRunStop } from '../render/describe-run-end.js';
+import { onAbort } from '../messages/interrupts.js';
+import { CommandStopped } from '../messages/outcome.js';
+import type { CommandHints } from '../messages/command-hints.js';
+import { createRunStop } from '../messages/describe-run-end.js';
 import { definedConsul } from '../testing/defined-consul.js';
 import { resolved } from '../testing/definitions.js';
 import { applyCommand } from './apply/index.js';
@@ -13,13 +12,14 @@ import { type ClusterCaller, createClusterCommands } from './cluster.js';
 import type { Implementation } from './command.js';
 import { execute } from './execute.js';
 import { restoreCommand } from './restore/index.js';
+import { createTestFrontend } from '../testing/test-frontend.js';
 
 const caller: ClusterCaller = {
   name: 'consul',
   environment: 'prod',
   locate: () => Promise.resolve(locateByDefinition(definedConsul(resolved(), '.'))),
   openFrontend: (signal) => ({
-    ...processFrontend(),
+    ...createTestFrontend(),
     say: () => undefined,
     openInterrupts: () => onAbort(signal),
   }),

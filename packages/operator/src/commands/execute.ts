@@ -1,18 +1,18 @@
 import { terminalLine } from '@moult/image-builder/internal';
 import { CommandFailed } from '@moult/service';
 import type { LocatedAdopted, LocatedCluster } from '../locate/located-cluster.js';
-import { type RunOptions, withAccountOptions, withAdopted, withProvisioned } from '../locate/open-cluster.js';
+import { type RunOptions, withAccountOptions, withAdopted, withProvisioned } from './open-cluster.js';
 import {
   mergeOutcome,
   mergeResult,
   noOutcome,
   type OutputSummary,
   type ResultFields,
-} from '../program/command-output.js';
-import type { Frontend } from '../program/frontend.js';
-import type { Interrupts } from '../program/interrupts.js';
-import { CommandStopped, reportOutcome, stopCodes } from '../program/outcome.js';
-import type { CommandHints } from '../render/command-hints.js';
+} from '../messages/command-output.js';
+import type { Frontend } from '../messages/frontend.js';
+import type { Interrupts } from '../messages/interrupts.js';
+import { CommandStopped, reportOutcome, stopCodes } from '../messages/outcome.js';
+import type { CommandHints } from '../messages/command-hints.js';
 import { ClusterError } from './api.js';
 import { type Command, type Declaration, findOptionKey, type Implementation } from './command.js';
 import type { ChangeResult, NextStep } from './results.js';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { operationKinds } from '../operations/admit.js';
+import { operationKinds } from '../state/admit.js';
 import type { SimulatedOperator } from '../testing/simulated-operator.js';
 import {
   createUpgradedCluster,

@@ -2,7 +2,7 @@ import { certificateAdvice } from '@moult/aws/internal';
 import { BuildRefused } from '@moult/image-builder';
 import { CommandFailed, type Reason } from '@moult/service';
 import { z } from 'zod';
-import { ConfigUnreadable } from '../config/load.js';
+import { ConfigUnreadable } from '../account/settings/load.js';
 import { TerraformFailed } from '../provisioned/terraform/terraform.js';
 
 /** Converts any error to a failure with sentences, reason codes and an exit code. Pure. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { loadConfigFile } from '../config/load.js';
+import { loadConfigFile } from '../account/settings/load.js';
 import { folderWith, resolved } from '../testing/definitions.js';
 import { differences } from './differences.js';
 import { checkDefinition, loadClusters, selectCluster, selectClusters } from './load.js';

@@ -1,6 +1,6 @@
 import { CommandFailed } from '@moult/service';
-import type { ClusterDefinition } from '../config/define-cluster.js';
-import { configFileName, importConfigFile } from '../config/load.js';
+import type { ClusterDefinition } from '../account/settings/define-cluster.js';
+import { configFileName, importConfigFile } from '../account/settings/load.js';
 import { invalidDefinition, problemsOf } from './problems.js';
 import { definitionSchema } from './schema.js';
 import { accessOptionKeys, isPlainObject, withoutUndefined } from './settings.js';

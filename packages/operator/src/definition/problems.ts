@@ -1,7 +1,7 @@
 import { CommandFailed } from '@moult/service';
 import type { z } from 'zod';
-import { type Config, configSchema } from '../config/config.js';
-import { configFileName } from '../config/load.js';
+import { type Config, configSchema } from '../account/settings/config.js';
+import { configFileName } from '../account/settings/load.js';
 import type { ResolvedCluster } from './resolved.js';
 import { type AccessOptions, accessSettings, definitionKeys, settingsOf } from './settings.js';
 import { volumeProblem } from './volume-limits.js';

@@ -3,7 +3,7 @@ import { readFile, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { readableBy, readerAt } from '@moult/image-builder/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
-import type { ClusterDefinition, ImageOptions } from '../config/define-cluster.js';
+import type { ClusterDefinition, ImageOptions } from '../account/settings/define-cluster.js';
 import { type PinnedImage, readLockFile } from './lock-file.js';
 import { invalidDefinition, type Problem, resolvedProblems } from './problems.js';
 import {

@@ -6,7 +6,7 @@ import type {
   NetworkOptions,
   ServiceOptions,
   SettingValue,
-} from '../config/define-cluster.js';
+} from '../account/settings/define-cluster.js';
 
 /** A file or script of an image. Its content is stored separately, by checksum. */
 export interface ResolvedFile {

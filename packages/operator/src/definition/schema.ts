@@ -1,10 +1,10 @@
 import { boundarySchema, clientSourceSchema } from '@moult/cluster-stack/internal';
 import { z } from 'zod';
-import { clusterNameSchema } from '../config/cluster-name.js';
-import type { CheckOptions, ClusterDefinition } from '../config/define-cluster.js';
-import { parseDuration } from '../config/duration.js';
+import { clusterNameSchema } from '../account/settings/cluster-name.js';
+import type { CheckOptions, ClusterDefinition } from '../account/settings/define-cluster.js';
+import { parseDuration } from '../account/settings/duration.js';
 import { archiveSchema, networkSchema, settingSchema } from './resolved.js';
-import { keys } from '../program/strict-keys.js';
+import { keys } from './strict-keys.js';
 
 /** The maximum number of user tags. EC2 allows 50 per resource, and Moult needs some itself. */
 const maxTags = 30;

@@ -1,5 +1,5 @@
-import type { Config } from '../config/config.js';
-import type { ClusterOptions } from '../config/define-cluster.js';
+import type { Config } from '../account/settings/config.js';
+import type { ClusterOptions } from '../account/settings/define-cluster.js';
 import { networkKeys, type ResolvedCluster } from './resolved.js';
 
 /** The keys of a definition that say where an environment is, and how to reach, monitor and roll it out. They are not recorded or rehearsed. */

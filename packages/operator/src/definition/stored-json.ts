@@ -4,7 +4,7 @@ import { type ParsedRecord, tryParseRecord } from '@moult/aws/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import type { z } from 'zod';
-import { readTextFile } from '../program/read-text-file.js';
+import { readTextFile } from '../account/read-text-file.js';
 
 /**
  * Reads a JSON file that Moult wrote. Null if it does not exist. `kind` names it in messages: `a saved plan`.

@@ -1,5 +1,5 @@
 import { hintsFor } from '../adopted/adopted-command-hints.js';
-import type { CommandLine } from '../defined/hints.js';
+import type { CommandLine } from './defined-hints.js';
 import type { LocatedAdopted } from './located-cluster.js';
 
 /** Locates a cluster by the name of its adoption record, for `moult cluster`. Pure. */

@@ -1,12 +1,12 @@
-import type { ClusterDefinition } from '../config/define-cluster.js';
+import type { ClusterDefinition } from '../account/settings/define-cluster.js';
 import {
   type DefinedCluster,
   definedConfig,
   type DefinedInvocation,
   locateCluster,
   resolveDefinedCluster,
-} from '../defined/context.js';
-import { toDeployment } from '../defined/defined-release.js';
+} from './defined-cluster.js';
+import { toDeployment } from './defined-release.js';
 import { accessSettings } from '../definition/settings.js';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 import type { SessionOptions } from '../provisioned/session/open-session.js';

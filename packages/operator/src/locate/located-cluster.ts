@@ -1,8 +1,8 @@
 import type { AccountInvocation } from '../adopted/cluster/account.js';
-import type { DefinedCluster } from '../defined/context.js';
+import type { DefinedCluster } from './defined-cluster.js';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 import type { ProvisionedStart } from '../provisioned/session/start-command.js';
-import type { CommandHints } from '../render/command-hints.js';
+import type { CommandHints } from '../messages/command-hints.js';
 
 interface Located {
   readonly hints: CommandHints;

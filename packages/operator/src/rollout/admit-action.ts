@@ -1,6 +1,6 @@
 import { CommandFailed } from '@moult/service';
-import { type Operation, type OperationCommand, runOf } from '../operations/operation.js';
-import { admitCommand } from '../operations/with-operation.js';
+import { type Operation, type OperationCommand, runOf } from '../state/operation.js';
+import { admitCommand } from '../state/with-operation.js';
 import type { AdmittedCluster, ManagedCluster, PlannedRollout } from './managed-cluster.js';
 import { type ActionCommand, type Actions, nextAction } from './next-action.js';
 import { lost, type RefusedAction } from './refused-action.js';

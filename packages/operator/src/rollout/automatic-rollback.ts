@@ -1,7 +1,7 @@
 import type { RunEnd } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
-import { observeCurrentRun } from '../operations/current-run.js';
-import { CommandStopped } from '../program/outcome.js';
+import { observeCurrentRun } from '../state/current-run.js';
+import { CommandStopped } from '../messages/outcome.js';
 import type { ManagedCluster } from './managed-cluster.js';
 
 /** Whether a check has paused a run and requested its rollback. Always false after an interrupt, so that the operator decides. */

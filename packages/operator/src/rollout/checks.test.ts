@@ -4,7 +4,7 @@ import { adoptedTarget } from '../adopted/adopted-target.js';
 import { adoptedScenario, managedOf } from '../testing/adopted-scenario.js';
 import { isRollbackDue, rollBackAutomatically } from './automatic-rollback.js';
 import { controlRun } from './control-run.js';
-import { observeCurrentRun } from '../operations/current-run.js';
+import { observeCurrentRun } from '../state/current-run.js';
 import { assignCluster } from './admit-action.js';
 import type { ManagedCluster } from './managed-cluster.js';
 import { planCluster } from './plan.js';

@@ -12,8 +12,8 @@ import {
   spanText,
 } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
-import { runnerClock } from '../program/runner-clock.js';
-import { journalOf, runToResume } from '../operations/current-run.js';
+import { runnerClock } from '../account/runner-clock.js';
+import { journalOf, runToResume } from '../state/current-run.js';
 import { describeDeadlines } from './journal.js';
 import type { Deployment, ManagedCluster, Runner } from './managed-cluster.js';
 import { decideAction } from './admit-action.js';

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { adoptedTarget } from '../adopted/adopted-target.js';
 import type { Account } from '../adopted/cluster/account.js';
-import { withDefinedChecks } from '../defined/adopted-guard.js';
+import { withDefinedChecks } from '../locate/adopted-guard.js';
 import * as definitions from '../definition/load.js';
 import { stackTarget } from '../provisioned/rollout/stack-target.js';
 import { adoptedAccount } from '../testing/adopted-account.js';

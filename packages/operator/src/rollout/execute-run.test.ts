@@ -1,6 +1,6 @@
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
-import { neverInterrupted } from '../program/interrupts.js';
+import { neverInterrupted } from '../messages/interrupts.js';
 import { executeRun } from './execute-run.js';
 import type { Deployment, Runner } from './managed-cluster.js';
 

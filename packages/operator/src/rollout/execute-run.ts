@@ -13,15 +13,15 @@ import {
 } from '@moult/rolling-upgrade/internal';
 import type { ServiceDefinition } from '@moult/service';
 import { waitForStaleLease } from '../account/stale-lease.js';
-import { configuredChecks } from '../checks/runner-checks.js';
-import { sayDetails } from '../program/say.js';
-import { linesFor, nothingShown, type Shown } from '../render/run-lines.js';
-import { describeOtherRunner, RunNotices } from '../render/run-notices.js';
-import { ShortProgress } from '../render/short-progress.js';
+import { configuredChecks } from './checks/runner-checks.js';
+import { linesFor, nothingShown, type Shown } from '../messages/run-lines.js';
+import { describeOtherRunner, RunNotices } from '../messages/run-notices.js';
+import { ShortProgress } from '../messages/short-progress.js';
 import { withInitialization } from './initialize-members.js';
 import type { Deployment, Runner } from './managed-cluster.js';
 import { emptyObservation } from './members.js';
 import { withMarkerProbe, withWriteProbe } from './write-probe.js';
+import { sayDetails } from '../messages/say-details.js';
 
 /** A run and its plan. */
 export interface RunToExecute {
@@ -117,7 +117,7 @@ async function runEngine(
     runner.onEvent?.(next.value);
     const printed = linesFor(shown, next.value);
     shown = printed.shown;
-    sayDetails(say, printed.lines, what.short.render(next.value, printed.lines));
+    sayDetails(runner, printed.lines, what.short.render(next.value, printed.lines));
     for (const line of notices.render(next.value)) say(line);
   }
 }

@@ -1,12 +1,12 @@
 import type { ObservedService } from '@moult/rolling-upgrade/internal';
 import type { Finalization, PendingFinalization } from '@moult/service';
-import { runUnderWay } from '../operations/current-run.js';
+import { runUnderWay } from '../state/current-run.js';
 import {
   describeUnfinished,
   readFinalizations,
   unfinishedFinalization,
-} from '../operations/finalization-record.js';
-import { reportOutcome } from '../program/outcome.js';
+} from '../state/finalization-record.js';
+import { reportOutcome } from '../messages/outcome.js';
 import type { ManagedCluster, RepairAdvice } from './managed-cluster.js';
 
 /** The field `finalization` of `status --json`. */

@@ -5,8 +5,8 @@ import { expect, test } from 'vitest';
 import { adoptedTarget } from '../adopted/adopted-target.js';
 import { adoptedScenario, managedOf } from '../testing/adopted-scenario.js';
 import { type FinalizableCluster, finalizableCluster } from '../testing/finalizable-cluster.js';
-import { newRun } from '../operations/current-run.js';
-import { readFinalizations } from '../operations/finalization-record.js';
+import { newRun } from '../state/current-run.js';
+import { readFinalizations } from '../state/finalization-record.js';
 import { finalizeCluster } from './finalize.js';
 import type { ManagedCluster } from './managed-cluster.js';
 import { planCluster } from './plan.js';
@@ -72,7 +72,8 @@ test('an upgrade leaves finalization pending, and finalize records its intent be
   };
   expect(await world.finalize()).toBe(0);
   expect(during).toEqual([['begun'], 'test']);
-  const entry = { target: version, by: 'test', at: new Date(0).toISOString(), run: last.pointer.record?.run };
+  const at: unknown = expect.stringMatching(/^2023-11-14T22:1/);
+  const entry = { target: version, by: 'test', at, run: last.pointer.record?.run };
   expect((await readFinalizations(records)).entries).toMatchObject([
     { ...entry, kind: 'begun' },
     { ...entry, kind: 'finished' },

@@ -13,17 +13,17 @@ import {
   type PendingFinalization,
   type Reason,
 } from '@moult/service';
-import { cautionLine } from '../render/plan-lines.js';
+import { cautionLine } from '../messages/plan-lines.js';
 import { adoptedBackups, chooseBackup, warnInPrompt } from './backup-choice.js';
 import type { Confirm } from './confirm-write-loss.js';
-import { observeCurrentRun, type ObservedRun } from '../operations/current-run.js';
+import { observeCurrentRun, type ObservedRun } from '../state/current-run.js';
 import {
   describeUnfinished,
   readFinalizations,
   unfinishedFinalization,
-} from '../operations/finalization-record.js';
-import { admitCommand, fenceRuns, withOperation } from '../operations/with-operation.js';
-import { createDecline } from '../program/outcome.js';
+} from '../state/finalization-record.js';
+import { admitCommand, fenceRuns, withOperation } from '../state/with-operation.js';
+import { createDecline } from '../messages/outcome.js';
 import { assignCluster } from './admit-action.js';
 import { runningVersions } from './finalization-state.js';
 import type { ManagedCluster, Members } from './managed-cluster.js';

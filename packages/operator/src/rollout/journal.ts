@@ -2,11 +2,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { listRuns, S3SettingsJournal, type SettingsEntry } from '@moult/aws/internal';
 import { spelledOut, terminalLine } from '@moult/image-builder/internal';
 import { type Deadlines, type Entry, type Journal, spanText } from '@moult/rolling-upgrade/internal';
-import type { Interrupts } from '../program/interrupts.js';
-import type { CommandHints } from '../render/command-hints.js';
+import type { Interrupts } from '../messages/interrupts.js';
+import type { CommandHints } from '../messages/command-hints.js';
 import { CommandFailed } from '@moult/service';
-import { observeCurrentRun, journalOf, type RunRecords } from '../operations/current-run.js';
-import { readFinalizations } from '../operations/finalization-record.js';
+import { observeCurrentRun, journalOf, type RunRecords } from '../state/current-run.js';
+import { readFinalizations } from '../state/finalization-record.js';
 
 /** The polling interval of `--follow` (ms). */
 const followMs = 1_000;

@@ -9,9 +9,10 @@ import { openAccountSession } from '../provisioned/session/open-session.js';
 import { MemoryObjects } from '../testing/memory-objects.js';
 import { stubAccount } from '../testing/stub-account.js';
 import { account, testSession } from '../testing/test-session.js';
-import { writeSecretFiles } from '../tunnel/secret-files.js';
+import { writeSecretFiles } from '../commands/connect/secret-files.js';
 import { keepOutOfGit } from './local-files.js';
-import { sayDetails, say, shortenOutput } from '../program/say.js';
+import { sayDetails } from '../messages/say-details.js';
+import { ShortOutput } from '../messages/short-output.js';
 
 let clone: string;
 
@@ -115,8 +116,12 @@ test.each([
 
 test('the log of a short output, and the secrets of a tunnel, stay out of Git', async () => {
   const log = join(clone, '.moult/logs/apply.log');
-  using _output = shortenOutput(log, { write: () => undefined }, join(clone, '.moult'));
-  sayDetails(say, ['a detail'], ['a summary']);
+  const shortOutput = new ShortOutput(log, { write: () => undefined }, join(clone, '.moult'));
+  sayDetails(
+    { say: (line) => shortOutput.write(line), frontend: { shortOutput } },
+    ['a detail'],
+    ['a summary'],
+  );
   vi.stubEnv('TMPDIR', clone);
   await using _files = await writeSecretFiles(() => ({ token: 'secret' }));
   expect([existsSync(log), listUntracked()]).toEqual([true, '']);

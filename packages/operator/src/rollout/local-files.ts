@@ -4,7 +4,7 @@ import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { ignoreFolder } from '@moult/aws/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
-import { shellWord } from '../render/shell-word.js';
+import { shellWord } from '../messages/shell-word.js';
 import { listFolder } from './local-snapshots.js';
 
 type Say = (line: string) => void;

@@ -2,7 +2,7 @@ import { readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { readKeyLocation } from '@moult/member-probe/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
-import { shellWord } from '../render/shell-word.js';
+import { shellWord } from '../messages/shell-word.js';
 
 /** A snapshot of a service's data on the operator's machine. It holds all data, including tokens. */
 export interface LocalSnapshot {

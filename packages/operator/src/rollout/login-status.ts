@@ -1,4 +1,4 @@
-import type { Outcome } from '../program/outcome.js';
+import type { Outcome } from '../messages/outcome.js';
 import { isOngoing, type Situation } from './situation.js';
 
 /** A stored password or token that the members reject. */

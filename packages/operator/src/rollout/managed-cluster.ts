@@ -14,17 +14,17 @@ import type {
   ObservedService,
 } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection, Finalization, KeyValueClient, MarkerWrites } from '@moult/service';
-import type { CheckSetup } from '../checks/runner-checks.js';
-import type { Interrupts } from '../program/interrupts.js';
-import type { CommandHints } from '../render/command-hints.js';
-import type { RoleNames } from '../render/role-names.js';
-import type { ReportSource } from '../report/write-report.js';
-import type { RunRecords, ObservedRun } from '../operations/current-run.js';
-import type { OperationCommand } from '../operations/operation.js';
-import type { OperationScope } from '../operations/with-operation.js';
+import type { CheckSetup } from './checks/runner-checks.js';
+import type { Interrupts } from '../messages/interrupts.js';
+import type { CommandHints } from '../messages/command-hints.js';
+import type { RoleNames } from '../messages/role-names.js';
+import type { ReportSource } from './report/write-report.js';
+import type { RunRecords, ObservedRun } from '../state/current-run.js';
+import type { OperationCommand } from '../state/operation.js';
+import type { OperationScope } from '../state/with-operation.js';
 import type { CommandContext } from './next-action.js';
 import type { Situation } from './situation.js';
-import type { Frontend } from '../program/frontend.js';
+import type { Frontend } from '../messages/frontend.js';
 import type { RejectedLogin } from './login-status.js';
 
 /**
@@ -134,8 +134,8 @@ export interface Runner {
   /** The configured hooks, alarms, approval and maintenance windows; absent if there are none. */
   readonly checks?: CheckSetup;
   readonly onEvent?: ((event: RunEvent) => void) | undefined;
-  /** The caller of the command. Default: this process. */
-  readonly frontend?: Frontend | undefined;
+  /** The caller of the command. */
+  readonly frontend: Frontend;
 }
 
 /** The input of a plan, apart from the target. */

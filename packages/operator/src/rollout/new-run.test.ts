@@ -6,7 +6,7 @@ import { runnerOf, recordsOf } from '../provisioned/session/cluster-session.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
 import { createStackDeployment } from '../provisioned/rollout/stack-target.js';
 import { description } from '../testing/test-session.js';
-import { cacheEntry, observeCurrentRun, readEntries, journalOf, newRun } from '../operations/current-run.js';
+import { cacheEntry, observeCurrentRun, readEntries, journalOf, newRun } from '../state/current-run.js';
 import { assignCluster } from './admit-action.js';
 import { startRun } from './run-rollout.js';
 

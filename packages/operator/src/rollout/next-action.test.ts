@@ -1,7 +1,7 @@
 import type { RunRecord } from '@moult/aws/internal';
 import type { Halt } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
-import { commandHints } from '../render/command-hints.js';
+import { commandHints } from '../messages/command-hints.js';
 import { decideOn } from '../testing/decide-on.js';
 import type { ActionCommand, CommandContext } from './next-action.js';
 import type { Situation } from './situation.js';

@@ -1,5 +1,5 @@
 import type { RunRecord } from '@moult/aws/internal';
-import { describeRun } from '../operations/describe-operation.js';
+import { describeRun } from '../state/describe-operation.js';
 import { recoveryCommand, type RecoveryContext, keepsVersion } from './recovery-command.js';
 import { refused, type RefusedAction } from './refused-action.js';
 import { isOngoing, type Situation } from './situation.js';

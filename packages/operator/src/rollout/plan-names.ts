@@ -1,6 +1,6 @@
 import type { Observation, Plan } from '@moult/rolling-upgrade/internal';
-import { findImageBefore, type PlanNames } from '../render/plan-lines.js';
-import { readSystem } from '../report/image-facts.js';
+import { findImageBefore, type PlanNames } from '../messages/plan-lines.js';
+import { readSystem } from './report/image-facts.js';
 import type { Deployment } from './managed-cluster.js';
 
 /** Reads the operating systems of a plan's images. They are only printed, so that the plan's hash does not depend on them. */

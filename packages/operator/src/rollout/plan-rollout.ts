@@ -12,8 +12,8 @@ import {
 import { CommandFailed } from '@moult/service';
 import { listAcceptedDowntime, refuseDowntime, refuseUnknownDowntime } from './accepted-downtime.js';
 import { adaptToService } from './adapt-to-service.js';
-import { configuredChecks } from '../checks/runner-checks.js';
-import { renameRoles } from '../render/role-names.js';
+import { configuredChecks } from './checks/runner-checks.js';
+import { renameRoles } from '../messages/role-names.js';
 import type {
   CheckedRollout,
   ManagedCluster,

@@ -1,16 +1,16 @@
-import { sayDetails } from '../program/say.js';
-import { type AgentStatus, formatAgents, summariseAgents } from '../render/agent-lines.js';
-import { cautionLine, idleLines, planLines, shortPlanLines } from '../render/plan-lines.js';
-import { runUnderWay } from '../operations/current-run.js';
-import { describeUnfinished } from '../operations/finalization-record.js';
-import type { Operation } from '../operations/operation.js';
-import { reportOutcome } from '../program/outcome.js';
+import { type AgentStatus, formatAgents, summariseAgents } from '../messages/agent-lines.js';
+import { cautionLine, idleLines, planLines, shortPlanLines } from '../messages/plan-lines.js';
+import { runUnderWay } from '../state/current-run.js';
+import { describeUnfinished } from '../state/finalization-record.js';
+import type { Operation } from '../state/operation.js';
+import { reportOutcome } from '../messages/outcome.js';
 import { expectedLine } from './expected.js';
 import type { ManagedCluster, PlannedRollout, Runner } from './managed-cluster.js';
 import { decideAction, admitVersion } from './admit-action.js';
 import { readPlanNames } from './plan-names.js';
 import { planRollout, upgradeRequest } from './plan-rollout.js';
 import { describeLastRun } from './status.js';
+import { sayDetails } from '../messages/say-details.js';
 
 /** A plan of changes. */
 export interface PlanResult {
@@ -34,7 +34,7 @@ export async function planCluster(given: ManagedCluster): Promise<PlanResult> {
   if (target !== null && planned?.kind === 'planned') {
     const { plan, seen } = planned;
     const names = await readPlanNames(target.deployment, plan, seen);
-    sayDetails(runner.say, planLines(plan, seen, names), shortPlanLines(plan, seen, names));
+    sayDetails(runner, planLines(plan, seen, names), shortPlanLines(plan, seen, names));
     runner.say(expectedLine(plan));
     return { hasChanges: true, document: { ...result, ...agents, roll: plan } };
   }

@@ -1,7 +1,7 @@
 import type { ObservedService } from '@moult/rolling-upgrade/internal';
-import type { RunRecords } from '../operations/current-run.js';
-import { recordSettingsEvent } from '../operations/settings-record.js';
-import { cautionLine } from '../render/plan-lines.js';
+import type { RunRecords } from '../state/current-run.js';
+import { recordSettingsEvent } from '../state/settings-record.js';
+import { cautionLine } from '../messages/plan-lines.js';
 import type { Runner } from './managed-cluster.js';
 import { describeAcceptedLoss } from './state-at-risk.js';
 

@@ -1,6 +1,6 @@
 import type { RunRecord } from '@moult/aws/internal';
 import type { Diagnosis, Progress, Refusal, RunEnd } from '@moult/rolling-upgrade/internal';
-import type { CommandHints } from '../render/command-hints.js';
+import type { CommandHints } from '../messages/command-hints.js';
 
 /** The release of the current command, and how commands are printed. */
 export interface RecoveryContext {

@@ -1,6 +1,6 @@
 import type { ExitCode, Reason } from '@moult/service';
-import { describeRun } from '../operations/describe-operation.js';
-import type { CommandHints } from '../render/command-hints.js';
+import { describeRun } from '../state/describe-operation.js';
+import type { CommandHints } from '../messages/command-hints.js';
 import type { Situation } from './situation.js';
 
 /** A refusal, and the command that helps. */

@@ -1,9 +1,9 @@
 import type { RunRecord } from '@moult/aws/internal';
 import type { Entry, Halt, Plan, RunEnd } from '@moult/rolling-upgrade/internal';
-import { describeCauses } from '../diagnosis/remedies.js';
-import { readEntries } from '../operations/current-run.js';
-import { CommandStopped, type Outcome } from '../program/outcome.js';
-import { explainRunEnd } from '../render/describe-run-end.js';
+import { describeCauses } from './diagnosis/remedies.js';
+import { readEntries } from '../state/current-run.js';
+import { CommandStopped, type Outcome } from '../messages/outcome.js';
+import { explainRunEnd } from '../messages/describe-run-end.js';
 import type { Deployment, ManagedCluster, RepairAdvice } from './managed-cluster.js';
 import { omitRollback } from './recovery-command.js';
 import { adviseStoppedRun } from './stopped-run-advice.js';

@@ -1,7 +1,7 @@
 import { CommandFailed, type Reason } from '@moult/service';
 import { askOnce, type Confirm, confirmWriteLoss } from './confirm-write-loss.js';
 import { recordControl } from './control-run.js';
-import { observeCurrentRun, journalOf } from '../operations/current-run.js';
+import { observeCurrentRun, journalOf } from '../state/current-run.js';
 import type { ManagedCluster, AdmittedCluster, RolloutRequest } from './managed-cluster.js';
 import { decideAction, admitVersion } from './admit-action.js';
 import { checkRollout } from './plan-rollout.js';

@@ -2,20 +2,18 @@ import type { RunRecord } from '@moult/aws/internal';
 import { describeIntent, type TestWrites } from '@moult/report/internal';
 import { countNodesAfter, diagnose } from '@moult/rolling-upgrade';
 import { errorMessage, type Observation, type RunEnd } from '@moult/rolling-upgrade/internal';
-import { describeCauses } from '../diagnosis/remedies.js';
-import { frontendOf } from '../program/frontend.js';
-import { CommandStopped, type Outcome, stopCodes } from '../program/outcome.js';
-import { sayDetails } from '../program/say.js';
+import { describeCauses } from './diagnosis/remedies.js';
+import { CommandStopped, type Outcome, stopCodes } from '../messages/outcome.js';
 import {
   describeAbort,
   explainRunEnd,
   isDone,
   createRunStop,
   undoLines,
-} from '../render/describe-run-end.js';
-import { runPlanLines, shortPlanLines } from '../render/plan-lines.js';
-import type { CommandEnd } from '../report/run-report.js';
-import { writeReport } from '../report/write-report.js';
+} from '../messages/describe-run-end.js';
+import { runPlanLines, shortPlanLines } from '../messages/plan-lines.js';
+import type { CommandEnd } from './report/run-report.js';
+import { writeReport } from './report/write-report.js';
 import { isRollbackDue, rollBackAutomatically } from './automatic-rollback.js';
 import { type Confirm, confirmWriteLoss } from './confirm-write-loss.js';
 import {
@@ -25,12 +23,12 @@ import {
   newRun,
   type ObservedRun,
   runToResume,
-} from '../operations/current-run.js';
-import { nameRun } from '../operations/describe-operation.js';
-import { chooseStep, formatStep } from '../operations/next-step.js';
-import { readSecretsNote } from '../operations/secrets-note.js';
-import { findPurpose, readUnfinished } from '../operations/unfinished.js';
-import { guardLease, type OperationScope } from '../operations/with-operation.js';
+} from '../state/current-run.js';
+import { nameRun } from '../state/describe-operation.js';
+import { chooseStep, formatStep } from '../state/next-step.js';
+import { readSecretsNote } from '../state/secrets-note.js';
+import { findPurpose, readUnfinished } from '../state/unfinished.js';
+import { guardLease, type OperationScope } from '../state/with-operation.js';
 import { executeRun, type RunToExecute } from './execute-run.js';
 import { sayPending } from './finalization-state.js';
 import type { Deployment, PlannedRollout, Target, AdmittedCluster } from './managed-cluster.js';
@@ -38,6 +36,7 @@ import { readPlanNames } from './plan-names.js';
 import { findUndecidedNodes, recoveryCommand, omitRollback } from './recovery-command.js';
 import { adaptHalts, explainHalt } from './report-halt.js';
 import { verifyConverged } from './verify-converged.js';
+import { sayDetails } from '../messages/say-details.js';
 
 /** A plan to begin. */
 interface NewRollout {
@@ -58,7 +57,7 @@ export async function startRun(
   const { plan, seen } = planned;
   await confirmWriteLoss(plan, confirm);
   const names = await readPlanNames(target.deployment, plan, seen);
-  sayDetails(runner.say, runPlanLines(plan, seen, names), shortPlanLines(plan, seen, names));
+  sayDetails(runner, runPlanLines(plan, seen, names), shortPlanLines(plan, seen, names));
   const begun = { intent: plan.intent, release: plan.release, ...(await target.origin?.(plan, last)) };
   const isRotation = cluster.scope.request.command === 'rotate';
   const purpose = isRotation ? 'rotation' : await findPurpose(begun, () => readSecretsNote(records));
@@ -125,7 +124,7 @@ async function runToEnd(
   const { runner, records } = cluster;
   const { run, plan } = rollout;
   const testWrites: TestWrites[] = [];
-  const { onResult } = frontendOf(runner);
+  const { onResult } = runner.frontend;
   const progress = { isMade: false };
   const onEvent: typeof runner.onEvent = (event) => {
     if (event.kind === 'recorded') {

@@ -4,15 +4,17 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { tagList } from '@moult/image-builder/internal';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { say, sayDetails, shortenOutput } from '../program/say.js';
 import { applyStack } from '../provisioned/rollout/apply-stack.js';
 import { previewStack } from '../provisioned/rollout/preview-stack.js';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
-import * as images from '../report/image-facts.js';
+import * as images from './report/image-facts.js';
 import { awsClients } from '../testing/aws-clients.js';
 import { fakeTerraform } from '../testing/fake-terraform.js';
 import { recordedSession } from '../testing/recorded-session.js';
 import { SimulatedReleases } from '../testing/simulated-releases.js';
+import { sayDetails } from '../messages/say-details.js';
+import { ShortOutput } from '../messages/short-output.js';
+import { createTestFrontend } from '../testing/test-frontend.js';
 
 let folder: string;
 let printed: string[];
@@ -28,7 +30,12 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-function createOperator(): SimulatedReleases {
+function shortenOutput(log: string, to: ConstructorParameters<typeof ShortOutput>[1]) {
+  const shortOutput = new ShortOutput(log, to);
+  return { say: (line: string) => shortOutput.write(line), frontend: createTestFrontend({ shortOutput }) };
+}
+
+function createOperator(frontend = createTestFrontend()): SimulatedReleases {
   const operator = new SimulatedReleases({
     seed: 7,
     nodes: 3,
@@ -38,7 +45,7 @@ function createOperator(): SimulatedReleases {
   });
   const { release } = operator.account.session;
   const service = { ...release.service, roleNames: { leader: 'primary', follower: 'standby' } };
-  Object.assign(operator.account.session, { release: { ...release, service } });
+  Object.assign(operator.account.session, { frontend, release: { ...release, service } });
   vi.spyOn(images, 'readSystem').mockImplementation((_, id) =>
     Promise.resolve(id === 'ami-1' ? 'Debian 12' : 'Debian 13'),
   );
@@ -47,25 +54,25 @@ function createOperator(): SimulatedReleases {
 
 test('an upgrade prints its plan once and a few lines per node in the service’s terms, and logs every line', async () => {
   const log = join(folder, 'apply.log');
-  using _ = shortenOutput(log, screen);
-  const operator = createOperator();
+  const output = shortenOutput(log, screen);
+  const operator = createOperator(output.frontend);
   const said = [
-    ...(await operator.run('npx infra-v2 plan', say)),
-    ...(await operator.run('npx infra-v2 upgrade', say)),
+    ...(await operator.run('npx infra-v2 plan', output.say)),
+    ...(await operator.run('npx infra-v2 upgrade', output.say)),
   ];
   await expect(`${printed.join('\n').replace(log, 'LOG')}\n`).toMatchFileSnapshot(
-    '../render/__golden__/short-upgrade.transcript.txt',
+    '../messages/__golden__/short-upgrade.transcript.txt',
   );
   expect(printed.join('\n')).not.toMatch(/leader|follower|voter|term \d/);
   expect(readFileSync(log, 'utf8').replaceAll(/^\S+ {2}/gm, '')).toBe(`${said.join('\n')}\n`);
 });
 
 test('a plan whose warnings have changed since its approval is not printed again', () => {
-  using _ = shortenOutput(join(folder, 'apply.log'), screen);
-  sayDetails(say, [], ['upgrade', '  1. kv-1', '  !  old', '  !  kept']);
+  const output = shortenOutput(join(folder, 'apply.log'), screen);
+  sayDetails(output, [], ['upgrade', '  1. kv-1', '  !  old', '  !  kept']);
   printed = [];
-  sayDetails(say, [], ['upgrade', '  1. kv-1', '  !  kept', '  !  new']);
-  sayDetails(say, [], ['upgrade', '  1. kv-2']);
+  sayDetails(output, [], ['upgrade', '  1. kv-1', '  !  kept', '  !  new']);
+  sayDetails(output, [], ['upgrade', '  1. kv-2']);
   expect(printed).toEqual(['  !  new', 'upgrade', '  1. kv-2']);
 });
 
@@ -91,11 +98,11 @@ test('a halt uses the service’s terms, in the run and in status', async () => 
 
 test('Terraform’s changes are printed once, unless they differ from the preview or are applied again', async () => {
   const log = join(folder, 'log');
-  using _ = shortenOutput(log, screen);
+  const output = shortenOutput(log, screen);
   const planning = (action: 'create' | 'update'): ClusterSession => ({
     ...fakeTerraform(recordedSession().session, { changes: [{ type: 'aws_launch_template', action }] })
       .session,
-    say,
+    ...output,
   });
   const counts = (): readonly string[] => printed.splice(0).filter((line) => /^terraform: 1 to/.test(line));
   await previewStack(planning('update'), null);
@@ -120,8 +127,8 @@ test.each(['plan', 'upgrade'])(
 
 test('if the log cannot be written, the run goes on and prints every line', async () => {
   writeFileSync(join(folder, 'file'), '');
-  using _ = shortenOutput(join(folder, 'file/apply.log'), { write: screen.write });
-  const said = await createOperator().run('npx infra-v2 upgrade', say);
+  const output = shortenOutput(join(folder, 'file/apply.log'), { write: screen.write });
+  const said = await createOperator(output.frontend).run('npx infra-v2 upgrade', output.say);
   expect(printed.filter((line) => !said.includes(line))).toEqual([
     expect.stringContaining('cannot write the log'),
   ]);
@@ -130,9 +137,9 @@ test('if the log cannot be written, the run goes on and prints every line', asyn
 });
 
 test('long lines are wrapped, but not inside a command', () => {
-  using _ = shortenOutput(join(folder, 'log'), { ...screen, columns: 20 });
-  say('warning: one two next: three, then run ENV=a npx moult sweep dev');
-  say('next: npx moult resume dev --because "…"');
+  const output = shortenOutput(join(folder, 'log'), { ...screen, columns: 20 });
+  output.say('warning: one two next: three, then run ENV=a npx moult sweep dev');
+  output.say('next: npx moult resume dev --because "…"');
   expect(printed).toEqual([
     'warning: one two',
     '       next: three,',

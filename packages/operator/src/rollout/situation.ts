@@ -1,6 +1,6 @@
 import type { RunRecord } from '@moult/aws/internal';
 import type { Halt } from '@moult/rolling-upgrade/internal';
-import { type ObservedRun, runUnderWay } from '../operations/current-run.js';
+import { type ObservedRun, runUnderWay } from '../state/current-run.js';
 
 type LastRun = Pick<ObservedRun, 'pointer' | 'progress'>;
 

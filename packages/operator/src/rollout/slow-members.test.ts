@@ -1,7 +1,7 @@
 import type { Ports } from '@moult/rolling-upgrade';
 import { afterEach, expect, test, vi } from 'vitest';
 import { adoptedTarget } from '../adopted/adopted-target.js';
-import * as clocks from '../program/runner-clock.js';
+import * as clocks from '../account/runner-clock.js';
 import { adoptedScenario, managedOf } from '../testing/adopted-scenario.js';
 import { toExitCode } from '../testing/to-exit-code.js';
 import { type ControlRequest, controlRun } from './control-run.js';

@@ -1,6 +1,6 @@
 import { type Clients, ensureSnapshotKey, type ObjectLocation } from '@moult/aws/internal';
 import type { SnapshotKey } from '@moult/service';
-import { memoize } from '../program/memoize.js';
+import { memoize } from '../account/memoize.js';
 
 /**
  * Returns the source of the key for a cluster's local snapshots, which creates the key at its first use. The key is in the state bucket,

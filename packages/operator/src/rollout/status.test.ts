@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { formatOutcome } from '../program/outcome.js';
-import { commandHints } from '../render/command-hints.js';
+import { formatOutcome } from '../messages/outcome.js';
+import { commandHints } from '../messages/command-hints.js';
 import { account, testSession } from '../testing/test-session.js';
 import { readReleaseStatus as status } from '../testing/release-status.js';
 import { describeSituation } from './status.js';

@@ -1,6 +1,6 @@
 import type { Halt, Plan, Progress } from '@moult/rolling-upgrade/internal';
-import type { Outcome } from '../program/outcome.js';
-import { type CommandHints, reasonPlaceholder } from '../render/command-hints.js';
+import type { Outcome } from '../messages/outcome.js';
+import { type CommandHints, reasonPlaceholder } from '../messages/command-hints.js';
 import type { RepairAdvice } from './managed-cluster.js';
 
 /**

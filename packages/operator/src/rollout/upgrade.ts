@@ -1,4 +1,4 @@
-import { cautionLine } from '../render/plan-lines.js';
+import { cautionLine } from '../messages/plan-lines.js';
 import { admitVersion, decideAction } from './admit-action.js';
 import { type Confirm, confirmWriteLoss } from './confirm-write-loss.js';
 import type { ManagedCluster, RolloutRequest, AdmittedCluster } from './managed-cluster.js';

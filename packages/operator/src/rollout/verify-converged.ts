@@ -1,6 +1,6 @@
 import type { Observation, Plan } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
-import type { ObservedRun } from '../operations/current-run.js';
+import type { ObservedRun } from '../state/current-run.js';
 import type { Deployment, Runner } from './managed-cluster.js';
 import { planRollout } from './plan-rollout.js';
 

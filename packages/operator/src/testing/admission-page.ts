@@ -1,5 +1,5 @@
-import { admissionTable, operationKinds } from '../operations/admit.js';
-import type { OperationCommand } from '../operations/operation.js';
+import { admissionTable, operationKinds } from '../state/admit.js';
+import type { OperationCommand } from '../state/operation.js';
 
 const commands: Readonly<Record<OperationCommand, string>> = {
   read: '`status`, `logs`, `ssh` and other reads',

@@ -3,10 +3,11 @@ import { consul } from '@moult/consul-probe/service';
 import { etcd } from '@moult/etcd-probe/service';
 import type { Account } from '../adopted/cluster/account.js';
 import { type AdoptableService, loadAdoptableService } from '../adopted/cluster/services.js';
-import { neverInterrupted } from '../program/interrupts.js';
-import { commandHints } from '../render/command-hints.js';
+import { neverInterrupted } from '../messages/interrupts.js';
+import { commandHints } from '../messages/command-hints.js';
 import { awsClients, named } from './aws-clients.js';
 import { MemoryObjects } from './memory-objects.js';
+import { createTestFrontend } from './test-frontend.js';
 
 /** A fake account with an in-memory state bucket and no console output. It records the printed lines. */
 export function adoptedAccount(
@@ -15,6 +16,7 @@ export function adoptedAccount(
   const lines: string[] = [];
   const auth: SshAuth = { kind: 'agent', socket: '/nowhere' };
   return {
+    frontend: createTestFrontend(),
     lines,
     clients: awsClients({ GetConsoleOutputCommand: named('UnsupportedOperation', 'no console') }, store),
     cloud: { kind: 'aws', client: {}, env: {}, backend: [] },

@@ -4,12 +4,13 @@ import { join } from 'node:path';
 import { etcd } from '@moult/etcd-probe/service';
 import type { ServiceImages } from '@moult/image-builder';
 import { onTestFinished } from 'vitest';
-import type { BuildContext } from '../build/build-context.js';
-import { buildImages } from '../build/build-images.js';
-import type { ClusterDefinition } from '../config/define-cluster.js';
-import { type DefinedCluster, resolveDefinedCluster } from '../defined/context.js';
+import type { BuildContext } from '../commands/build/build-context.js';
+import { buildImages } from '../commands/build/build-images.js';
+import type { ClusterDefinition } from '../account/settings/define-cluster.js';
+import { type DefinedCluster, resolveDefinedCluster } from '../locate/defined-cluster.js';
 import { loadClusters } from '../definition/load.js';
 import { type PinnedImage, readLockFile } from '../definition/lock-file.js';
+import { createTestFrontend } from './test-frontend.js';
 
 /** The account and the effects of a test's `moult build`. */
 export type BuildCloud = Pick<BuildContext, 'account' | 'bake' | 'ec2'>;
@@ -65,9 +66,22 @@ export async function buildProject(): Promise<BuildProject> {
       const lines: string[] = [];
       const say = (line: string): void => void lines.push(line);
       const { signal } = new AbortController();
-      const context = { ...cloud, say, signal, now: () => new Date(), [Symbol.dispose]: () => undefined };
+      const context = {
+        ...cloud,
+        say,
+        signal,
+        frontend: createTestFrontend(),
+        now: () => new Date(),
+        [Symbol.dispose]: () => undefined,
+      };
       const invocation = { args: ['build'], options, environment: {}, services, folder };
-      await buildImages({ invocation, environment, say, open: () => Promise.resolve(context) });
+      await buildImages({
+        invocation,
+        environment,
+        say,
+        frontend: context.frontend,
+        open: () => Promise.resolve(context),
+      });
       return lines.join('\n');
     },
     load: async (environment) => {

@@ -1,6 +1,6 @@
 import { nothingYet, type Phase } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
-import { openLease } from '../operations/lease.js';
+import { openLease } from '../state/lease.js';
 import { decideAction } from '../rollout/admit-action.js';
 import type { ManagedCluster } from '../rollout/managed-cluster.js';
 import type { ActionCommand, CommandContext } from '../rollout/next-action.js';

@@ -8,7 +8,7 @@ import type { ManagedCluster, Runner } from '../rollout/managed-cluster.js';
 import { planRollout } from '../rollout/plan-rollout.js';
 import { startRun } from '../rollout/run-rollout.js';
 import { adoptedTarget } from '../adopted/adopted-target.js';
-import { readFinalizations } from '../operations/finalization-record.js';
+import { readFinalizations } from '../state/finalization-record.js';
 import { assignCluster } from '../rollout/admit-action.js';
 import { type AdoptedScenario, adoptedScenario, managedOf } from './adopted-scenario.js';
 import { adoptable } from './adopted-account.js';

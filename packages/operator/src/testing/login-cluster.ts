@@ -6,7 +6,7 @@ import {
   requireCapability,
 } from '@moult/service';
 import { restore, type RestoreRequest } from '../backup/restore.js';
-import { manageAccess } from '../provisioned/commands/access.js';
+import { manageAccess } from '../commands/access/manage-access.js';
 import { type ClusterSession, secretsOf } from '../provisioned/session/cluster-session.js';
 import { FailingAccount } from './failing-account.js';
 import { newest, takeBackup } from './recovery-setup.js';

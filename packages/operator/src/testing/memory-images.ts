@@ -1,6 +1,6 @@
 import { EC2Client, type Filter, type Image, type Tag, type TagSpecification } from '@aws-sdk/client-ec2';
 import { tagList, tagRecord } from '@moult/image-builder/internal';
-import type { BakeSettings } from '../build/build-context.js';
+import type { BakeSettings } from '../commands/build/build-context.js';
 import { imageIdentity } from '../definition/resolved.js';
 import type { BuildCloud } from './build-project.js';
 

@@ -8,14 +8,14 @@ import type { Hands, Scenario } from '@moult/rolling-upgrade/simulator';
 import { MemoryJournal } from '@moult/rolling-upgrade/testing';
 import { basename } from 'node:path/posix';
 import { onTestFinished, vi } from 'vitest';
-import type { Config } from '../config/config.js';
-import * as clocks from '../program/runner-clock.js';
+import type { Config } from '../account/settings/config.js';
+import * as clocks from '../account/runner-clock.js';
 import { withVolumeUse } from '../provisioned/engine/record-volume-use.js';
 import * as preflight from '../provisioned/preflight/check-account.js';
 import * as fileSystems from '../provisioned/rollout/grow-file-systems.js';
 import * as connections from '../provisioned/engine/open-cluster.js';
 import { type ClusterSession, recordsOf } from '../provisioned/session/cluster-session.js';
-import { journalOf } from '../operations/current-run.js';
+import { journalOf } from '../state/current-run.js';
 import type { AwsAnswers } from './aws-clients.js';
 import { answerSsm } from './memory-parameters.js';
 import {

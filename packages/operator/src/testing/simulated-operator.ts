@@ -1,4 +1,3 @@
-import { Readable } from 'node:stream';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { CommandFailed } from '@moult/service';
 import { vi } from 'vitest';
@@ -12,21 +11,22 @@ import {
   type RenewalMode,
 } from '../commands/api.js';
 import { type ClusterCommands, createClusterCommands } from '../commands/cluster.js';
-import type { CheckOptions } from '../config/define-cluster.js';
-import type { DefinedCluster } from '../defined/context.js';
-import { type Deployed, releaseName } from '../defined/deployment-record.js';
-import { definedHints } from '../defined/hints.js';
+import type { CheckOptions } from '../account/settings/define-cluster.js';
+import type { DefinedCluster } from '../locate/defined-cluster.js';
+import { type Deployed, releaseName } from '../state/deployment-record.js';
+import { definedHints } from '../locate/defined-hints.js';
 import type { ResolvedCluster } from '../definition/resolved.js';
 import { locateByDefinition } from '../locate/by-definition.js';
-import { type Frontend, processFrontend } from '../program/frontend.js';
-import { onAbort } from '../program/interrupts.js';
+import type { Frontend } from '../messages/frontend.js';
+import { onAbort } from '../messages/interrupts.js';
 import * as sessions from '../provisioned/session/open-session.js';
-import * as reports from '../report/write-report.js';
+import * as reports from '../rollout/report/write-report.js';
 import { definedConsul } from './defined-consul.js';
 import { resolved } from './definitions.js';
 import { SimulatedAccount, simulatedSettings } from './simulated-account.js';
 import { SimulatedService } from './simulated-service.js';
 import { SimulatedTerraform } from './simulated-terraform.js';
+import { createTestFrontend } from './test-frontend.js';
 
 /** How a command ended. */
 export interface CommandEnd {
@@ -225,9 +225,8 @@ export class SimulatedOperator {
 
   #openFrontend(lines: string[]): Frontend {
     const { signal } = this.#interrupt;
-    const frontend = processFrontend();
     return {
-      ...frontend,
+      ...createTestFrontend(),
       say: (line) => void lines.push(line),
       onEvent: (event) => {
         if (event.kind === 'recorded' && event.entry.fact.kind === 'step-passed')
@@ -237,7 +236,6 @@ export class SimulatedOperator {
         ...onAbort(signal),
         readStopRequest: () => (signal.aborted ? 'now' : 'none'),
       }),
-      terminal: (stop) => ({ ...frontend.terminal(stop), input: Readable.from([]), answers: false }),
     };
   }
 }

@@ -1,7 +1,7 @@
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import type { Entry, Plan } from '@moult/rolling-upgrade/internal';
 import { type ClusterSession, recordsOf, runnerOf } from '../provisioned/session/cluster-session.js';
-import { observeCurrentRun, newRun } from '../operations/current-run.js';
+import { observeCurrentRun, newRun } from '../state/current-run.js';
 
 /** Stores the journal of an upgrade that has set its guard, and halted before the first node. */
 export async function recordHaltedRun(session: ClusterSession): Promise<Plan> {

@@ -3,10 +3,10 @@ import * as aws from '@moult/aws/internal';
 import { onTestFinished, vi } from 'vitest';
 import * as stateBucket from '../account/state-bucket.js';
 import type { AccountInvocation } from '../adopted/cluster/account.js';
-import { processFrontend } from '../program/frontend.js';
-import { commandHints } from '../render/command-hints.js';
+import { commandHints } from '../messages/command-hints.js';
 import { awsClients } from './aws-clients.js';
 import type { MemoryObjects } from './memory-objects.js';
+import { createTestFrontend } from './test-frontend.js';
 
 /** Gives every command of this test a fake account with this state bucket. Returns an invocation in `folder`, and the lines that it prints. */
 export function stubAccount(
@@ -29,6 +29,6 @@ export function stubAccount(
     environment: {},
     services: [],
     hints: commandHints('cluster', 'status', 'bin'),
-    frontend: { ...processFrontend(), folder, say: (line) => void said.push(line) },
+    frontend: createTestFrontend({ folder, say: (line) => void said.push(line) }),
   };
 }

@@ -2,12 +2,12 @@ import { done, type MemberAnswer, type ServiceDriver } from '@moult/rolling-upgr
 import type { Outcome, ObservedService } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection, ExitCode, ServiceDefinition } from '@moult/service';
 import type { SwitchoverResult } from '../commands/api.js';
-import type { OperationScope } from '../operations/with-operation.js';
-import { onAbort } from '../program/interrupts.js';
+import type { OperationScope } from '../state/with-operation.js';
+import { onAbort } from '../messages/interrupts.js';
 import { assignCommand } from '../provisioned/session/admit-session.js';
 import { runnerOf } from '../provisioned/session/cluster-session.js';
 import type { Confirm } from '../rollout/confirm-write-loss.js';
-import { switchOver } from '../switchover/switch-over.js';
+import { switchOver } from '../rollout/switchover/switch-over.js';
 import { recordedSession } from './recorded-session.js';
 import { toExitCode } from './to-exit-code.js';
 

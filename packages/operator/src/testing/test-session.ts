@@ -5,10 +5,11 @@ import { EC2Client } from '@aws-sdk/client-ec2';
 import type { ClusterDescription, ClusterSpec } from '@moult/cluster-stack/internal';
 import { onTestFinished } from 'vitest';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
-import { commandHints } from '../render/command-hints.js';
+import { commandHints } from '../messages/command-hints.js';
 import { consulLoopback } from '@moult/consul-probe/internal';
 import { awsClients } from './aws-clients.js';
 import { MemoryObjects } from './memory-objects.js';
+import { createTestFrontend } from './test-frontend.js';
 
 /** The description of a three-node cluster that Terraform has created. */
 export const description: ClusterDescription = {
@@ -132,6 +133,7 @@ export function testSession(ec2: EC2Client): {
       second: new AbortController().signal,
       readStopRequest: () => 'none',
     },
+    frontend: createTestFrontend(),
     holder: 'ada',
     hints: commandHints('infra-v1', 'plan', 'bin'),
     now: () => new Date(),

@@ -1,5 +1,5 @@
 import type { ExitCode } from '@moult/service';
-import { CommandStopped, type Output, reportOutcome, stopCodes } from '../program/outcome.js';
+import { CommandStopped, type Output, reportOutcome, stopCodes } from '../messages/outcome.js';
 
 /** Ends an operation as the command line does: if it stops before its goal, prints why. Returns the exit code. */
 export async function toExitCode(output: Output, operation: Promise<unknown>): Promise<ExitCode> {

@@ -1,7 +1,7 @@
 import { breakNode } from '@moult/rolling-upgrade/simulator';
-import type { Operation } from '../operations/operation.js';
-import { recordCleanup } from '../operations/records.js';
-import { writeSecretsNote, readSecretsNote } from '../operations/secrets-note.js';
+import type { Operation } from '../state/operation.js';
+import { recordCleanup } from '../state/records.js';
+import { writeSecretsNote, readSecretsNote } from '../state/secrets-note.js';
 import { recordsOf } from '../provisioned/session/cluster-session.js';
 import { type CommandEnd, SimulatedOperator } from './simulated-operator.js';
 

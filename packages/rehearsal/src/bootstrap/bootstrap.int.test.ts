@@ -101,7 +101,7 @@ describe('a missing prerequisite gives one sentence and a next step, and nothing
     expect(await readFile(written, 'utf8').catch(() => undefined)).toBe(before);
   });
 
-  test.each(['18.20.4', '21.7.3', '22.12.0'])('Node.js %s', async (version) => {
+  test.each(['18.20.4', '24.16.0', '25.9.0'])('Node.js %s', async (version) => {
     const older = join(folder, 'older.mjs');
     await writeFile(
       older,
@@ -110,7 +110,7 @@ describe('a missing prerequisite gives one sentence and a next step, and nothing
     const answer = await execa(process.execPath, ['--import', older, firstStage], { reject: false });
     expect(answer.exitCode).toBe(1);
     expect(answer.stderr.trim()).toBe(
-      `bootstrap: Node.js ${version} is not supported: Moult's tools need 20.19, 22.13, or 24 and newer.\n  next: nvm install 22   (or any installer from nodejs.org)`,
+      `bootstrap: Node.js ${version} is not supported: Moult needs 26 or newer.\n  next: nvm install 26   (or any installer from nodejs.org)`,
     );
   });
 

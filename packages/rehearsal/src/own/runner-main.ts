@@ -3,8 +3,9 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
-import { accessFrom, onSignals, say } from '@moult/operator/internal';
+import { accessFrom } from '@moult/operator/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
+import { onSignals, say } from '@moult/cli/internal/output';
 import { decodeTarget, type RunnerOrder } from '../scenario/runner-order.js';
 import { runOnDerived } from '../scenario/derived-cluster.js';
 import { ownHints } from './own-sessions.js';

@@ -10,9 +10,10 @@ import {
   readRunningSource,
   sources,
 } from '@moult/operator/internal';
-import { locateByDefinition, processFrontend, withProvisioned } from '@moult/operator/internal/cluster';
+import { locateByDefinition, withProvisioned } from '@moult/operator/internal/cluster';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
+import { processFrontend } from '@moult/cli/internal/output';
 import { exportRevision, findRevision, hasFile, type Revision } from './revision.js';
 
 const configFile = 'moult.config.ts';

@@ -1,16 +1,8 @@
 import { newClients } from '@moult/aws';
 import { closeClients } from '@moult/aws/internal';
-import {
-  accessFrom,
-  confirmer,
-  type Finding,
-  findingLine,
-  type Interrupts,
-  onSignals,
-  preflight,
-  terminalOf,
-} from '@moult/operator/internal';
+import { accessFrom, type Finding, findingLine, type Interrupts, preflight } from '@moult/operator/internal';
 import { CommandFailed } from '@moult/service';
+import { confirmOnTerminal, onSignals, openPrompt, processFrontend } from '@moult/cli/internal/output';
 import { reportsFolder } from '../cloud/workspace.js';
 import { hintsOf } from '../own/own-sessions.js';
 import { configOf } from '../request/config-of.js';
@@ -57,7 +49,8 @@ export async function confirmCost(
         first.next,
       );
     const next = `${formatCommand(request)} --yes`;
-    const confirm = confirmer({ yes: request.yes, next }, terminalOf(interrupts.first));
+    const confirm = (question: string): Promise<boolean> =>
+      confirmOnTerminal(question, { yes: request.yes, next, prompt: openPrompt(interrupts.first) });
     if (!(await confirm('Create these resources, and delete them afterwards?')))
       throw CommandFailed.of('declined', 1, 'Cancelled. No resources were created.');
   });
@@ -120,6 +113,7 @@ async function runPreflight(
     environment: route.variables,
     interrupts,
     say: () => undefined,
+    frontend: processFrontend(),
     hints: hintsOf(request, service, 'create'),
   };
   return preflight(parts);

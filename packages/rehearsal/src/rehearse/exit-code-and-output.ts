@@ -1,6 +1,7 @@
-import { noOutcome, type SavedOutcome } from '@moult/operator/internal/errors';
+import { noOutcome } from '@moult/operator/internal/output';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type Reason, reasonLines } from '@moult/service';
+import { type SavedOutcome } from '@moult/cli/internal/output';
 import { type Leftovers, describeLeftovers } from '../leftovers/leftovers.js';
 import type { RehearsalOutcome } from '../report/outcome-schema.js';
 import { rehearseAs } from '../request/request.js';

@@ -1,7 +1,7 @@
 import { appendFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { ignoreFolder } from '@moult/aws/internal';
-import { onSignals } from '@moult/operator/internal';
+import { onSignals } from '@moult/cli/internal/output';
 import { home, reportsFolder } from '../cloud/workspace.js';
 import { requireScenario } from '../scenario/scenarios.js';
 import { loadRehearsal } from '../service/rehearsals.js';

@@ -4,7 +4,6 @@ import { foundFile } from '../cloud/workspace.js';
 
 // Loads the settings that the bootstrap script detected, such as Terraform's location. Under Nx, they are already loaded.
 if (existsSync(foundFile)) process.loadEnvFile(foundFile);
-process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true';
 
 const { commandEnvironment } = await import('@moult/aws/internal');
 const { runProgram } = await import('./program.js');

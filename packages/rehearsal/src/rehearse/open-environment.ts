@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type { Interrupts, openThrowaway, OpenThrowaway, SessionOptions } from '@moult/operator/internal';
+import { processFrontend } from '@moult/cli/internal/output';
 import type { RehearsalCloud } from '../cloud/rehearsal-cloud.js';
 import { copyLimits } from '../own/data-copy.js';
 import { hintsOf, withOwnName } from '../own/own-sessions.js';
@@ -50,6 +51,7 @@ function buildSessionOptions(
     interrupts,
     home: join(folder, 'work'),
     say: (line) => show.detail(line),
+    frontend: processFrontend(),
     onEvent: (event) => {
       if (event.kind === 'looked') summarize(summary.observed(event.service));
       if (event.kind === 'recorded') watch.see(event.entry);

@@ -1,11 +1,6 @@
-import {
-  mergeOutcome,
-  noOutcome,
-  outcomeFileVariable,
-  recordOutput,
-  writeOutcomeFile,
-} from '@moult/operator/internal/errors';
+import { mergeOutcome, noOutcome } from '@moult/operator/internal/output';
 import { Command, CommanderError } from 'commander';
+import { outcomeFileVariable, recordOutput, writeOutcomeFile } from '@moult/cli/internal/output';
 import type { Invoked, Subject, GivenOptions } from '../own/own-rehearsal.js';
 import { scenarios } from '../scenario/scenarios.js';
 import { rehearsalNames } from '../service/rehearsals.js';

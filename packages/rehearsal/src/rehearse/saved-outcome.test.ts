@@ -1,9 +1,9 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { outcomeFileVariable, readOutcomeFile, reportOutcome } from '@moult/operator/internal/errors';
 import { CommandFailed } from '@moult/service';
 import { expect, onTestFinished, test } from 'vitest';
+import { outcomeFileVariable, readOutcomeFile, sayOutcome } from '@moult/cli/internal/output';
 import { buildJudgedResult, forced } from '../test-support/judged-result.js';
 import { type ProgramParts, runProgram } from './program.js';
 
@@ -57,7 +57,7 @@ test('a verdict is saved with its report', async () => {
 
 test("the failed check of an adopted cluster's image is saved", async () => {
   const check = () => {
-    reportOutcome({ say: () => undefined }, { lines: ['no start'], reasons: ['image-check-failed'] });
+    sayOutcome({ lines: ['no start'], reasons: ['image-check-failed'] });
     return Promise.resolve(4);
   };
   expect(await readTextFile(() => ({ subject: () => Promise.resolve({ kind: 'adopted', check }) }))).toEqual({

@@ -1,5 +1,5 @@
 import type { ClusterSession } from '@moult/operator/internal';
-import { CommandStopped, reportOutcome, stopCodes } from '@moult/operator/internal/errors';
+import { CommandStopped, reportOutcome, stopCodes } from '@moult/operator/internal/output';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type ExitCode } from '@moult/service';
 

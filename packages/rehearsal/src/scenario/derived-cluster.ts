@@ -7,9 +7,9 @@ import {
   type ClusterCommands,
   createClusterCommands,
   locateByDefinition,
-  processFrontend,
 } from '@moult/operator/internal/cluster';
 import type { ExitCode } from '@moult/service';
+import { processFrontend } from '@moult/cli/internal/output';
 import { type DescriptionSource, loadService } from '../service/load-service.js';
 
 /** A definition as a rehearsal applies it, with its own pinned image. The user's lock file is neither read nor written. */

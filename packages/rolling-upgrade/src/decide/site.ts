@@ -87,7 +87,7 @@ export function nodeSite(situation: Situation, move: Move): NodeSite {
   const node = situation.plan.nodes.find((one) => one.name === move.node);
   if (node === undefined)
     throw new Error(`The plan replaces ${move.node}, which is not in its list of nodes.`);
-  // Every decision builds several sites, and Node.js 20 is slow to add properties after a spread. `Required` ensures that none is forgotten.
+  // Every decision builds several sites, and V8 is slow to add properties after a spread. `Required` ensures that none is forgotten.
   const { progress, observation, called, rules, downloadedAt, work, imageChecks } = situation;
   return {
     progress,

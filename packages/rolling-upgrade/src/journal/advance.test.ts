@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Scenario } from '../simulator/index.js';
 import { advance, replay } from './advance.js';
 import type { Entry, Fact } from './fact.js';

@@ -1,4 +1,3 @@
-import { groupBy } from '../model/group-by.js';
 import { narrowToNode } from '../model/node-targets.js';
 import type { KnownRoot } from '../model/roots.js';
 import type { Move, Plan } from '../plan/plan.js';
@@ -16,7 +15,7 @@ export function knownRoots(progress: Progress): readonly KnownRoot[] {
   const { plan } = progress;
   if (plan === null) return [];
   const all = [...plan.moves.flatMap((move) => rootsOf(progress, plan, move)), ...(plan.roots ?? [])];
-  return [...groupBy(all, ({ node }) => node)].flatMap(([node, roots]) => {
+  return [...Map.groupBy(all, ({ node }) => node)].flatMap(([node, roots]) => {
     const distinct = roots.filter(({ volume }, at) => roots.findIndex((one) => one.volume === volume) === at);
     // Keep every record of an unfinished node, because its old root volumes may still have to be deleted.
     const isDone = hasPassed(progress, node, 'retire-old');

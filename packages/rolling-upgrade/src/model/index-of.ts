@@ -1,5 +1,3 @@
-import { groupBy } from './group-by.js';
-
 const indexes = new WeakMap<readonly object[], Map<string, unknown>>();
 const groups = new WeakMap<readonly object[], Map<string, unknown>>();
 
@@ -30,8 +28,8 @@ export function groupByNode<Row extends { readonly node: string }>(
   rows: readonly Row[],
 ): ReadonlyMap<string, readonly Row[]> {
   const known = groups.get(rows);
-  if (known !== undefined) return known as Map<string, Row[]>;
-  const built = groupBy(rows, (row) => row.node) as Map<string, Row[]>;
+  if (known !== undefined) return known;
+  const built = Map.groupBy(rows, (row) => row.node);
   groups.set(rows, built);
   return built;
 }

@@ -19,7 +19,7 @@ export interface Settings {
    * a plan's hash covers its settings.
    */
   readonly memberMs?: number;
-  /** Deadlines by step. Those of a `LaterStep` are present only if set explicitly; see {@link deadlinesOf}. */
+  /** Deadlines by step. Those of a `LaterStep` are present only if set explicitly; see `deadlinesOf`. */
   readonly deadlinesMs: Readonly<Record<Exclude<StepName, LaterStep>, number>> &
     Readonly<Partial<Record<LaterStep, number>>>;
 }

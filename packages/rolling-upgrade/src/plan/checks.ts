@@ -1,4 +1,3 @@
-import { groupBy } from '../model/group-by.js';
 import { toleranceOf } from '../model/quorum.js';
 import { byId } from '../model/index-of.js';
 import type { Observation } from '../model/observation.js';
@@ -154,7 +153,7 @@ function zoneLost({ states, only, observation, rules }: Request): readonly Refus
   if (usesGroups({ rules, observation })) return [];
   // If the operator named the nodes to replace, several unhealthy nodes in one zone do not block the plan.
   if (only !== undefined) return [];
-  const zones = groupBy(
+  const zones = Map.groupBy(
     states.filter((state) => state.health === 'unhealthy'),
     (state) => state.spec.zone,
   );

@@ -1,5 +1,4 @@
 import type { PlannedCheck } from '../model/check.js';
-import { groupBy } from '../model/group-by.js';
 import { answerOf } from '../model/health.js';
 import { toleranceOf } from '../model/quorum.js';
 import { narrowToNode, type NodeTarget } from '../model/node-targets.js';
@@ -277,7 +276,7 @@ function versionCautions(
 
 function zoneCautions(states: readonly NodeState[]): readonly string[] {
   const tolerance = toleranceOf(states.length);
-  const zones = groupBy(states, (state) => state.spec.zone);
+  const zones = Map.groupBy(states, (state) => state.spec.zone);
   return [...zones]
     .filter(([, nodes]) => nodes.length > tolerance)
     .map(

@@ -1,4 +1,3 @@
-import { groupBy } from '../model/group-by.js';
 import { isShort, weakestGroup } from '../model/groups.js';
 import type { ReplicaGroup } from '../model/observation.js';
 import type { Release } from '../model/release.js';
@@ -15,7 +14,7 @@ export function inWaves(
 ): readonly Move[] {
   const zones = new Map(nodes.map(({ name, zone }) => [name, zone]));
   const alone = moves.filter(({ canary, place }) => canary || place !== 'replica');
-  const byZone = groupBy(moves, ({ node }) => zones.get(node) ?? '');
+  const byZone = Map.groupBy(moves, ({ node }) => zones.get(node) ?? '');
   const fits = (wave: readonly Move[], move: Move): boolean => {
     const isUp = (name: string): boolean => wave.every(({ node }) => node !== name);
     return wave.length < settings.maxUnavailable && !isShort(weakestGroup(groups, move.node, isUp));

@@ -11,7 +11,7 @@ export const adviceInvariants: readonly DataInvariant[] = [
         find: "plan?.intent === 'upgrade'",
         put: 'true',
         test: [
-          'packages/operator/src/provisioned/commands/follow-advice.test.ts',
+          'packages/operator/src/commands/follow-release-advice.test.ts',
           'no advice replaces an unreachable node',
         ],
       },
@@ -21,7 +21,7 @@ export const adviceInvariants: readonly DataInvariant[] = [
         find: 'wasStopped &&',
         put: '',
         test: [
-          'packages/operator/src/provisioned/commands/follow-advice.test.ts',
+          'packages/operator/src/commands/follow-release-advice.test.ts',
           'no advice replaces an unreachable node',
         ],
       },
@@ -33,7 +33,7 @@ export const adviceInvariants: readonly DataInvariant[] = [
         find: 'undecided.length === 0',
         put: 'true',
         test: [
-          'packages/operator/src/provisioned/commands/follow-advice.test.ts',
+          'packages/operator/src/commands/follow-release-advice.test.ts',
           'no advice replaces an unreachable node',
         ],
       },
@@ -43,7 +43,7 @@ export const adviceInvariants: readonly DataInvariant[] = [
         find: 'isClear ? next : status',
         put: 'next',
         test: [
-          'packages/operator/src/provisioned/commands/follow-advice.test.ts',
+          'packages/operator/src/commands/follow-release-advice.test.ts',
           'no advice replaces an unreachable node',
         ],
       },
@@ -53,7 +53,7 @@ export const adviceInvariants: readonly DataInvariant[] = [
         find: 'findUndecidedNodes(last.progress, repair).length > 0',
         put: 'false',
         test: [
-          'packages/operator/src/provisioned/commands/follow-advice.test.ts',
+          'packages/operator/src/commands/follow-release-advice.test.ts',
           'no advice replaces an unreachable node',
         ],
       },
@@ -63,7 +63,7 @@ export const adviceInvariants: readonly DataInvariant[] = [
         find: '&& othersAnswer(situation, subject)',
         put: '',
         test: [
-          'packages/operator/src/provisioned/commands/follow-advice.test.ts',
+          'packages/operator/src/commands/follow-release-advice.test.ts',
           'no advice replaces an unreachable node',
         ],
       },

@@ -112,7 +112,7 @@ export const backupInvariants: readonly DataInvariant[] = [
       ),
       {
         rule: 'destroy does not see backups',
-        file: 'packages/operator/src/provisioned/commands/cluster-resources.ts',
+        file: 'packages/operator/src/commands/destroy/cluster-resources.ts',
         find: '&& one.backup === undefined',
         put: '',
         test: [`${folder}/backup.test.ts`, notOwned],

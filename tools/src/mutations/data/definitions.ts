@@ -1,6 +1,6 @@
 import type { DataInvariant } from '../mutation.js';
 
-const source = (name: string): string => `packages/operator/src/defined/${name}.ts`;
+const source = (name: string): string => `packages/operator/src/commands/apply/${name}.ts`;
 const planned = 'packages/operator/src/provisioned/stack/planned-changes';
 const program = 'packages/cli/src/program/open-cluster';
 const flow = source('plan-and-apply.test');
@@ -30,10 +30,10 @@ export const definitionInvariants: readonly DataInvariant[] = [
       })),
       {
         rule: 'a moved SSH rule excuses no other change',
-        file: 'packages/operator/src/defined/saved-plan.ts',
+        file: 'packages/operator/src/commands/apply/saved-plan.ts',
         find: '&& ssh?.rest === now.ssh?.rest',
         put: '',
-        test: ['packages/operator/src/defined/saved-plan.test.ts', 'a plan is compared with'],
+        test: ['packages/operator/src/commands/apply/saved-plan.test.ts', 'a plan is compared with'],
       },
     ],
     callSites: [

@@ -64,17 +64,17 @@ export const describedCreationInvariants: readonly DataInvariant[] = [
     callSites: [
       {
         rule: 'a plan refuses to close a peer port',
-        file: `${operator}/defined/change-notes.ts`,
+        file: `${operator}/commands/apply/change-notes.ts`,
         find: '    ...findRefusedRecipeEdits(from, to, images?.shippedRecipe),\n',
         put: '',
-        test: [`${operator}/defined/recipe-rules.test.ts`, 'would separate the members'],
+        test: [`${operator}/definition/recipe-rules.test.ts`, 'would separate the members'],
       },
       {
         rule: 'a plan compares a copy of a description with the shipped recipe',
-        file: `${operator}/defined/provisioned-change.ts`,
+        file: `${operator}/commands/apply/provisioned-change.ts`,
         find: 'kept, cluster.images)',
         put: 'kept)',
-        test: [`${operator}/defined/recipe-rules.test.ts`, 'a plan compares an edited copy'],
+        test: [`${operator}/definition/recipe-rules.test.ts`, 'a plan compares an edited copy'],
       },
       {
         rule: 'a rehearsal compares a copy of a description with the shipped recipe',
@@ -85,10 +85,10 @@ export const describedCreationInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'a rebuild needs an image that can rejoin',
-        file: `${operator}/defined/defined-release.ts`,
+        file: `${operator}/locate/defined-release.ts`,
         find: 'restrictToRecipe(service, definition)',
         put: 'service',
-        test: [`${operator}/defined/recipe-rules.test.ts`, 'only if its image can rejoin'],
+        test: [`${operator}/definition/recipe-rules.test.ts`, 'only if its image can rejoin'],
       },
       {
         rule: 'an unfinished first start is unhealthy',

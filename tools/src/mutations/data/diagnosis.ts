@@ -1,7 +1,7 @@
 import type { DataInvariant } from '../mutation.js';
 
 const engine = 'packages/rolling-upgrade/src';
-const diagnosis = 'packages/operator/src/diagnosis';
+const diagnosis = 'packages/operator/src/rollout/diagnosis';
 const advice = `${diagnosis}/advice.test.ts`;
 const inspector = `${diagnosis}/member-inspector.test.ts`;
 const stop = `${engine}/decide/gates/safe-to-stop.test.ts`;

@@ -35,11 +35,11 @@ export const distanceInvariants: readonly DataInvariant[] = [
     rules: [
       {
         rule: 'each instance has its own dial',
-        file: 'packages/operator/src/program/stable-dials.ts',
+        file: 'packages/operator/src/account/stable-dials.ts',
         find: '${instance} ${host}',
         put: '${host}',
         test: [
-          'packages/operator/src/program/stable-dials.test.ts',
+          'packages/operator/src/account/stable-dials.test.ts',
           'a dial is shared only by callers of the same port on the same instance',
         ],
       },

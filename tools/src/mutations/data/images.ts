@@ -2,7 +2,7 @@ import type { DataInvariant } from '../mutation.js';
 
 const postgresScripts = 'images/postgres/recipe/files/lib';
 const plantedTests = 'images/postgres/src/planted-files.test.ts';
-const protections = 'packages/operator/src/defined/missing-protections';
+const protections = 'packages/operator/src/commands/status/missing-protections';
 
 /** Invariants of a definition's file and of the images that are built from it. */
 export const imageInvariants: readonly DataInvariant[] = [
@@ -11,19 +11,19 @@ export const imageInvariants: readonly DataInvariant[] = [
     rules: [
       {
         rule: 'a pin without the script is refused',
-        file: 'packages/operator/src/defined/guest-scripts.ts',
+        file: 'packages/operator/src/commands/apply/guest-scripts.ts',
         find: 'pinned.guestScripts?.[path] !== undefined',
         put: 'true',
-        test: ['packages/operator/src/defined/plan-warnings.test.ts', 'the pinned image lacks'],
+        test: ['packages/operator/src/commands/apply/plan-warnings.test.ts', 'the pinned image lacks'],
       },
     ],
     callSites: [
       {
         rule: 'plan and apply check the pin',
-        file: 'packages/operator/src/defined/provisioned-change.ts',
+        file: 'packages/operator/src/commands/apply/provisioned-change.ts',
         find: 'requireGuestScripts(cluster);',
         put: '',
-        test: ['packages/operator/src/defined/plan-warnings.test.ts', 'the pinned image lacks'],
+        test: ['packages/operator/src/commands/apply/plan-warnings.test.ts', 'the pinned image lacks'],
       },
     ],
   },
@@ -228,19 +228,25 @@ export const imageInvariants: readonly DataInvariant[] = [
     rules: [
       {
         rule: "a file's owner is read",
-        file: 'packages/operator/src/config/project-folder.ts',
+        file: 'packages/operator/src/account/settings/project-folder.ts',
         find: '.includes(owner(file))',
         put: '.includes(owner(start))',
-        test: ['packages/operator/src/config/project-folder.test.ts', 'in a parent folder is ignored'],
+        test: [
+          'packages/operator/src/account/settings/project-folder.test.ts',
+          'in a parent folder is ignored',
+        ],
       },
     ],
     callSites: [
       {
         rule: "another user's file is ignored",
-        file: 'packages/operator/src/config/project-folder.ts',
+        file: 'packages/operator/src/account/settings/project-folder.ts',
         find: '? folder : start',
         put: '? folder : folder',
-        test: ['packages/operator/src/config/project-folder.test.ts', 'in a parent folder is ignored'],
+        test: [
+          'packages/operator/src/account/settings/project-folder.test.ts',
+          'in a parent folder is ignored',
+        ],
       },
     ],
   },

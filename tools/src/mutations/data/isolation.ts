@@ -47,7 +47,7 @@ export const isolationInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'the setup checks the bucket',
-        file: `${operator}/provisioned/commands/setup.ts`,
+        file: `${operator}/commands/setup/setup.ts`,
         find: "(await verifyBucketOwner(clients, { name: bucket, owner: account })) === 'exists'",
         put: 'true',
         test: [ownerTests, 'before Terraform runs'],

@@ -25,7 +25,7 @@ const inObserver = (file: string): ReturnType<typeof target> =>
   target(`${probe}/${file}`, `${probe}/slots/observe-slots`);
 const restarts = target(`${probe}/settings/restart-order`);
 const copy = target(`${probe}/slots/judge-copy`);
-const steps = target(`${operator}/defined/settings-restarts`, `${operator}/defined/cluster-settings`);
+const steps = target(`${operator}/commands/apply/settings-restarts`, `${operator}/locate/cluster-settings`);
 
 /** Invariants of cluster-wide settings and of logical replication slots. */
 export const logicalSlotInvariants: readonly DataInvariant[] = [
@@ -149,7 +149,7 @@ export const logicalSlotInvariants: readonly DataInvariant[] = [
       ),
     ],
     callSites: [
-      inOperator('defined/settings-change')(
+      inOperator('commands/apply/settings-change')(
         'a rollback drops no slot',
         'keepSlots(given) : given',
         'given : given',
@@ -167,13 +167,13 @@ export const logicalSlotInvariants: readonly DataInvariant[] = [
         '',
         'until every loss',
       ),
-      inOperator('provisioned/commands/renew-certificates')(
+      inOperator('commands/renew-certificates/renew-certificates')(
         'a rotation is refused',
         ', replacesLater: true',
         '',
         'a rotation',
       ),
-      inOperator('switchover/switch-over')(
+      inOperator('rollout/switchover/switch-over')(
         'a switchover is refused',
         'refuseLoss(selectLost(seen.atRisk ?? [], null), acceptedLosses);',
         '',
@@ -185,13 +185,13 @@ export const logicalSlotInvariants: readonly DataInvariant[] = [
         '',
         'state at risk',
       ),
-      inOperator('defined/cluster-settings')(
+      inOperator('locate/cluster-settings')(
         'settings are refused',
         'refuseLoss(atRisk, session.acceptedLosses);',
         '',
         'a cluster setting',
       ),
-      inOperator('defined/settings-restarts')(
+      inOperator('commands/apply/settings-restarts')(
         'a restart is refused',
         'refuseLoss(atRisk, leased.session.acceptedLosses);',
         '',

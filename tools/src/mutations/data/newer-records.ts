@@ -3,7 +3,7 @@ import type { DataInvariant } from '../mutation.js';
 const s3 = 'packages/aws/src/s3';
 const operator = 'packages/operator/src';
 const awsTest = `${s3}/stored-record.test.ts`;
-const operatorTest = `${operator}/defined/newer-records.test.ts`;
+const operatorTest = `${operator}/state/newer-records.test.ts`;
 
 /** Invariants of records that several versions of Moult share. */
 export const newerRecordInvariants: readonly DataInvariant[] = [
@@ -56,14 +56,14 @@ export const newerRecordInvariants: readonly DataInvariant[] = [
     callSites: [
       {
         rule: 'definition.json keeps unknown keys',
-        file: `${operator}/defined/deployment-record.ts`,
+        file: `${operator}/state/deployment-record.ts`,
         find: 'addUnknownKeys(record, stored))',
         put: 'record)',
         test: [operatorTest, 'through a rollback'],
       },
       {
         rule: 'secrets.json keeps unknown keys',
-        file: `${operator}/operations/secrets-note.ts`,
+        file: `${operator}/state/secrets-note.ts`,
         find: 'note, await readStored(records)',
         put: 'note, null',
         test: [operatorTest, 'secrets.json keeps'],

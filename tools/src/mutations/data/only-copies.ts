@@ -5,7 +5,7 @@ const described = 'packages/described-service';
 const cassandra = 'packages/cassandra-probe/src';
 const rebuildTests = `${operator}/provisioned/rollout/only-copies.test.ts`;
 const backupTests = `${operator}/rollout/backup-choice.test.ts`;
-const needTests = `${operator}/defined/backup-need.test.ts`;
+const needTests = `${operator}/commands/apply/backup-need.test.ts`;
 const kafkaTests = `${described}/src/kafka-losses.test.ts`;
 
 /** Invariants of the data that only one node has, and of changes that cannot be undone. */
@@ -59,7 +59,7 @@ export const onlyCopyInvariants: readonly DataInvariant[] = [
     callSites: [
       {
         rule: 'a rebuild is planned with its losses',
-        file: `${operator}/provisioned/commands/replace.ts`,
+        file: `${operator}/provisioned/rollout/replace.ts`,
         find: 'observed: addRebuildLosses(observed, losses)',
         put: 'observed',
         test: [rebuildTests, 'stops nothing until'],
@@ -120,28 +120,28 @@ export const onlyCopyInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'a version step is irreversible',
-        file: `${operator}/defined/backup-need.ts`,
+        file: `${operator}/commands/apply/backup-need.ts`,
         find: 'step.isIrreversible ||',
         put: '',
         test: [backupTests, 'a plain apply'],
       },
       {
         rule: 'a first apply stays irreversible until it reaches a node',
-        file: `${operator}/defined/backup-need.ts`,
+        file: `${operator}/commands/apply/backup-need.ts`,
         find: '&& isTakeover(upgrade)',
         put: '&& upgrade.from === null',
         test: [backupTests, 'tries its failed backup again'],
       },
       {
         rule: 'a recorded conversion is still pending',
-        file: `${operator}/defined/backup-need.ts`,
+        file: `${operator}/commands/apply/backup-need.ts`,
         find: 'isDeployed && !isIrreversible',
         put: 'isDeployed',
         test: [needTests, 'backs up a conversion'],
       },
       {
         rule: 'kept data has a version',
-        file: `${operator}/defined/backup-need.ts`,
+        file: `${operator}/commands/apply/backup-need.ts`,
         find: 'version ?? recorded ?? []',
         put: '[]',
         test: [backupTests, 'that kept data gets'],
@@ -162,7 +162,7 @@ export const onlyCopyInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'a resize is irreversible',
-        file: `${operator}/defined/resize-change.ts`,
+        file: `${operator}/commands/apply/resize-change.ts`,
         find: 'isIrreversible: !hasRun',
         put: 'isIrreversible: false',
         test: [backupTests, 'the number of backups'],
@@ -171,21 +171,21 @@ export const onlyCopyInvariants: readonly DataInvariant[] = [
     callSites: [
       {
         rule: 'apply takes it',
-        file: `${operator}/defined/plan-and-apply.ts`,
+        file: `${operator}/commands/apply/plan-and-apply.ts`,
         find: "const backup = choice.kind === 'taken';",
         put: 'const backup = false;',
         test: [backupTests, 'a plain apply'],
       },
       {
         rule: 'apply decides again once SSH is open',
-        file: `${operator}/defined/provisioned-change.ts`,
+        file: `${operator}/commands/apply/provisioned-change.ts`,
         find: '(await readNeed()).isProvisional === true',
         put: 'false',
         test: [needTests, 'if SSH is blocked'],
       },
       {
         rule: 'a resize takes it before it is recorded',
-        file: `${operator}/defined/resize-change.ts`,
+        file: `${operator}/commands/apply/resize-change.ts`,
         find: 'await backUpBeforeResize(given, verify);',
         put: ';',
         test: [backupTests, 'blocks no repair'],

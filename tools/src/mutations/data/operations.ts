@@ -3,7 +3,7 @@ import type { DataInvariant } from '../mutation.js';
 const operator = 'packages/operator/src';
 const admission = `${operator}/commands/admission.test.ts`;
 const collisions = `${operator}/commands/collisions.test.ts`;
-const settings = `${operator}/defined/settings-change.test.ts`;
+const settings = `${operator}/commands/apply/settings-change.test.ts`;
 const published = `${operator}/provisioned/rollout/publish-resize.test.ts`;
 const postgres = 'packages/postgres-probe/src/service';
 const accessTests = `${postgres}/access.test.ts`;
@@ -15,21 +15,21 @@ export const operationInvariants: readonly DataInvariant[] = [
     rules: [
       {
         rule: 'a command is admitted again under its lease',
-        file: `${operator}/operations/with-operation.ts`,
+        file: `${operator}/state/with-operation.ts`,
         find: 'await admitCommand(scope, { isLeased: true }); return',
         put: 'return',
         test: [admission, 'admitted again under the lease'],
       },
       {
         rule: 'an old rotation is recognized',
-        file: `${operator}/operations/unfinished.ts`,
+        file: `${operator}/state/unfinished.ts`,
         find: 'note === null || isSettled(note) ?',
         put: 'true ?',
         test: [admission, 'without its purpose'],
       },
       {
         rule: 'a later finalization is abandoned only for older data',
-        file: `${operator}/operations/finalization-record.ts`,
+        file: `${operator}/state/finalization-record.ts`,
         find: 'Date.parse(from) >= Date.parse(begun.at)',
         put: 'false',
         test: [collisions, 'from after the beginning'],
@@ -94,7 +94,7 @@ export const operationInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'enabling authentication takes the lease',
-        file: `${operator}/provisioned/commands/access.ts`,
+        file: `${operator}/commands/access/manage-access.ts`,
         find: "withClusterLease(session, () => given.enable(place, 'now'))",
         put: "given.enable(place, 'now')",
         test: [admission, 'admitted again under the lease'],
@@ -106,21 +106,21 @@ export const operationInvariants: readonly DataInvariant[] = [
     rules: [
       {
         rule: 'the window is checked again after hooks',
-        file: `${operator}/defined/settings-gates.ts`,
+        file: `${operator}/commands/apply/settings-gates.ts`,
         find: '[...due, ...expiring]',
         put: 'due',
         test: [settings, 'outlasted it'],
       },
       {
         rule: 'a resume approves one restart',
-        file: `${operator}/operations/settings-record.ts`,
+        file: `${operator}/state/settings-record.ts`,
         find: '|| isUsed ?',
         put: '?',
         test: [settings, 'each resume approves one restart'],
       },
       {
         rule: 'members are observed again after the checks',
-        file: `${operator}/defined/settings-restarts.ts`,
+        file: `${operator}/commands/apply/settings-restarts.ts`,
         find: 'gates.length === 0 ? step',
         put: 'true ? step',
         test: [settings, 'failed during the checks'],
@@ -129,35 +129,35 @@ export const operationInvariants: readonly DataInvariant[] = [
     callSites: [
       {
         rule: 'a failed restart halts the change',
-        file: `${operator}/defined/settings-restarts.ts`,
+        file: `${operator}/commands/apply/settings-restarts.ts`,
         find: 'throw await recordHalt(leased, error);',
         put: 'throw error;',
         test: [settings, 'a failed restart'],
       },
       {
         rule: 'apply passes the checks',
-        file: `${operator}/defined/provisioned-change.ts`,
+        file: `${operator}/commands/apply/provisioned-change.ts`,
         find: "isNew ? 'exempt' : 'planned'",
         put: "'exempt'",
         test: [settings, 'a closed window'],
       },
       {
         rule: 'the checks after a restart run',
-        file: `${operator}/defined/settings-restarts.ts`,
+        file: `${operator}/commands/apply/settings-restarts.ts`,
         find: 'await verifyRestart(restarting, gates, step === null)',
         put: 'true',
         test: [settings, 'a killed change'],
       },
       {
         rule: 'a rollback is exempt',
-        file: `${operator}/defined/recover.ts`,
+        file: `${operator}/commands/rollback/recover.ts`,
         find: "'exempt'",
         put: "'planned'",
         test: [settings, 'restarts of a rollback'],
       },
       {
         rule: 'a restore is exempt',
-        file: `${operator}/defined/restore.ts`,
+        file: `${operator}/commands/restore/restore-defined.ts`,
         find: "'exempt'",
         put: "'planned'",
         test: [settings, 'restarts of a restore'],
@@ -192,7 +192,7 @@ export const operationInvariants: readonly DataInvariant[] = [
     callSites: [
       {
         rule: 'the first apply withdraws no DNS record',
-        file: `${operator}/defined/resize-change.ts`,
+        file: `${operator}/commands/apply/resize-change.ts`,
         find: '{ to: wanted.definition.nodes }, stack.nodes.length',
         put: '{ to: wanted.definition.nodes }, wanted.definition.nodes',
         test: [published, 'every possible leader'],

@@ -13,7 +13,7 @@ function mutateIn(folder: string, testFile: string) {
 
 const quota = mutateIn('etcd-probe/src/service', 'quota.test.ts');
 const rollout = mutateIn('operator/src/provisioned/rollout', 'data-limits.test.ts');
-const expiry = mutateIn('operator/src/provisioned/commands', 'replace-expired.test.ts');
+const expiry = mutateIn('operator/src/commands/renew-certificates', 'replace-expired.test.ts');
 const backup = mutateIn('operator/src/backup', 'backup-content.test.ts');
 
 /** Invariants of data limits, expired certificates, and backups during a run. */
@@ -92,7 +92,7 @@ export const remedyInvariants: readonly DataInvariant[] = [
     rules: [
       backup(
         'a conversion is recognized',
-        '../operations/unfinished.ts',
+        '../state/unfinished.ts',
         ["'convert-data' in steps", 'false'],
         'once a conversion has begun',
       ),
@@ -106,7 +106,7 @@ export const remedyInvariants: readonly DataInvariant[] = [
     callSites: [
       backup(
         'a conversion refuses',
-        '../operations/rules.ts',
+        '../state/rules.ts',
         ['runOf(operation)?.isConverting === true', 'false'],
         'once a conversion has begun',
       ),

@@ -3,7 +3,7 @@ import type { DataInvariant } from '../mutation.js';
 const engine = 'packages/rolling-upgrade/src';
 const operator = 'packages/operator/src';
 const steps = `${engine}/decide/steps/resize.test.ts`;
-const change = `${operator}/defined/resize-change.test.ts`;
+const change = `${operator}/commands/apply/resize-change.test.ts`;
 
 /** Invariants of a resize. */
 export const resizeInvariants: readonly DataInvariant[] = [
@@ -70,7 +70,7 @@ export const resizeInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'rollback never resizes',
-        file: `${operator}/defined/recover.ts`,
+        file: `${operator}/commands/rollback/recover.ts`,
         find: 'previous.definition.nodes !== current.definition.nodes',
         put: 'false',
         test: [change, 'never undone by rollback'],

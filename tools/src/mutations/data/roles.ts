@@ -1,9 +1,10 @@
 import type { DataInvariant } from '../mutation.js';
 
-const switchover = 'packages/operator/src/switchover';
+const switchover = 'packages/operator/src/rollout/switchover';
+const command = 'packages/operator/src/commands/switchover';
 const decisionTests = `${switchover}/decide-switchover.test.ts`;
 const flowTests = `${switchover}/switch-over.test.ts`;
-const commandTests = `${switchover}/switchover-commands.test.ts`;
+const commandTests = `${command}/switchover-commands.test.ts`;
 
 /** Invariants of clusters whose nodes have different roles. */
 export const roleInvariants: readonly DataInvariant[] = [
@@ -161,7 +162,7 @@ export const roleInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'a switchover of an adopted cluster is admitted',
-        file: `${switchover}/switchover-commands.ts`,
+        file: `${command}/switchover-commands.ts`,
         find: 'await admitCommand(scope, { last });',
         put: '',
         test: [commandTests, 'during an unfinished run'],

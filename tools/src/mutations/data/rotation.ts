@@ -1,7 +1,7 @@
 import type { DataInvariant } from '../mutation.js';
 
 const provisioned = 'packages/operator/src/provisioned';
-const command = `${provisioned}/commands/renew-passwords`;
+const command = `${provisioned}/../commands/renew-certificates/renew-passwords`;
 const postgres = 'packages/postgres-probe/src/service/passwords';
 const cassandra = 'packages/cassandra-probe/src/service/rotation';
 
@@ -12,14 +12,14 @@ export const rotationInvariants: readonly DataInvariant[] = [
     rules: [
       {
         rule: 'only a repair may run meanwhile',
-        file: 'packages/operator/src/operations/rules.ts',
+        file: 'packages/operator/src/state/rules.ts',
         find: 'hasLostInstance || all.some(',
         put: 'true || all.some(',
         test: [`${command}.test.ts`, 'blocks every run'],
       },
       {
         rule: 'no rotation begins during a run',
-        file: 'packages/operator/src/operations/rules.ts',
+        file: 'packages/operator/src/state/rules.ts',
         find: 'runOf(operation) === null || hasOwnPasswordRecord === true',
         put: 'true',
         test: [`${command}.test.ts`, 'a stopped run blocks'],
@@ -113,7 +113,10 @@ export const rotationInvariants: readonly DataInvariant[] = [
         file: 'packages/member-probe/src/certificates/signing-keys.ts',
         find: 'created + inUse',
         put: 'created',
-        test: [`${provisioned}/commands/rotated-certificates.test.ts`, 'can certify another node'],
+        test: [
+          `${provisioned}/../commands/renew-certificates/rotated-certificates.test.ts`,
+          'can certify another node',
+        ],
       },
     ],
     callSites: [
@@ -122,7 +125,10 @@ export const rotationInvariants: readonly DataInvariant[] = [
         file: 'packages/etcd-probe/src/access/ensure-cluster-secrets.ts',
         find: '{ ...spec, keys: stores }',
         put: 'spec',
-        test: [`${provisioned}/commands/rotated-certificates.test.ts`, 'can certify another node'],
+        test: [
+          `${provisioned}/../commands/renew-certificates/rotated-certificates.test.ts`,
+          'can certify another node',
+        ],
       },
     ],
   },

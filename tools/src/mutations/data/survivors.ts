@@ -18,7 +18,7 @@ function mutate(
 }
 
 const [choice, recovery] = ['backup/survivor-choice', 'backup/survivor-recovery'];
-const blocker = 'operations/restore-record';
+const blocker = 'state/restore-record';
 const [wins, advice, abandoned] = [
   'the more advanced survivor wins',
   'the advice finishes',

@@ -5,8 +5,8 @@ const controls = source('report/scripted-controls.test');
 const writer = source('workload/script-writer.test');
 const scripts = source('workload/scripts.test');
 const definition = source('own/described-rehearsal.test');
-const gate = 'packages/operator/src/defined/rehearsal-gate.ts';
-const flow = 'packages/operator/src/defined/plan-and-apply.test.ts';
+const gate = 'packages/operator/src/commands/apply/rehearsal-gate.ts';
+const flow = 'packages/operator/src/commands/apply/plan-and-apply.test.ts';
 
 /** Invariants of the rehearsals of described services. */
 export const workloadInvariants: readonly DataInvariant[] = [

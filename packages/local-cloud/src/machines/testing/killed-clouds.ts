@@ -68,7 +68,7 @@ async function startAndKill(cloudId: string, index: number, directory: string): 
       if (begun > step) resolve();
     });
     // If the cloud exits by itself, its stderr fails the assertion below.
-    child.once('exit', () => resolve());
+    child.nodeChildProcess.once('exit', () => resolve());
   });
   await sleep(((index * 0.382) % 1) * stepMs);
   child.kill('SIGKILL');

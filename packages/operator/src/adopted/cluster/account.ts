@@ -9,15 +9,15 @@ import {
   variable,
 } from '@moult/aws/internal';
 import type { Entry } from '@moult/rolling-upgrade/internal';
-import type { Config } from '../../config/config.js';
+import type { Config } from '../../account/settings/config.js';
 import type { CloudAccess } from '../../account/cloud-access.js';
 import { loginToExisting } from '../../account/login.js';
 import { credentialsFailed } from '../../account/credentials-failed.js';
 import { chooseStateBucket, requireBucket } from '../../account/state-bucket.js';
-import type { Interrupts } from '../../program/interrupts.js';
-import { type Frontend, frontendOf } from '../../program/frontend.js';
+import type { Interrupts } from '../../messages/interrupts.js';
+import type { Frontend } from '../../messages/frontend.js';
 import { readSettings, withCloud } from '../../account/command-setup.js';
-import type { CommandHints } from '../../render/command-hints.js';
+import type { CommandHints } from '../../messages/command-hints.js';
 import { createHolderName } from '../../account/stale-lease.js';
 import type { ServiceEntry } from './services.js';
 import { keepOutOfGit } from '../../rollout/local-files.js';
@@ -50,8 +50,8 @@ export interface Account {
   /** The local folder for the reports and snapshots of adopted clusters. */
   readonly folder: string;
   readonly say: (line: string) => void;
-  /** The caller of the command. Default: this process. */
-  readonly frontend?: Frontend;
+  /** The caller of the command. */
+  readonly frontend: Frontend;
   readonly interrupts: Interrupts;
   /** The lease holder's name, unique to this process. */
   readonly holder: string;
@@ -72,8 +72,8 @@ export interface AccountInvocation {
   readonly credentials?: 'to-last' | undefined;
   /** `unsaid`: Ctrl-C is the normal way to end the command, so it prints no notice. */
   readonly interrupts?: 'unsaid' | undefined;
-  /** The caller of the command. Default: this process. */
-  readonly frontend?: Frontend;
+  /** The caller of the command. */
+  readonly frontend: Frontend;
 }
 
 /** Reads the configuration, creates the AWS clients, runs `work` with them, and closes them. */
@@ -85,7 +85,7 @@ export async function withAccount<Value>(
   const { options, hints, services } = invocation;
   // Placeholders for settings that only provisioned clusters need.
   const fixed = { environment: 'adopted', cluster: 'adopted', keyPair: 'adopted' };
-  const frontend = frontendOf(invocation);
+  const frontend = invocation.frontend;
   const { folder, say } = frontend;
   const { config, checks } = await readSettings({ options, environment, fixed, folder });
   return withCloud({ ...invocation, config, environment, frontend }, async (cloud, interrupts) => {

@@ -7,7 +7,7 @@ import {
   CommandFailed,
   type LoginVariables,
 } from '@moult/service';
-import { readTextFile } from '../../program/read-text-file.js';
+import { readTextFile } from '../../account/read-text-file.js';
 import type { Account } from './account.js';
 
 /**

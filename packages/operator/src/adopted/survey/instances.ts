@@ -1,8 +1,8 @@
 import { type InstanceSelection, type InstanceSurvey, tagKeys, tagOf } from '@moult/aws/internal';
-import { shellWord } from '../../render/shell-word.js';
+import { shellWord } from '../../messages/shell-word.js';
 import type { Finding } from './finding.js';
 import type { Reason } from '@moult/service';
-import { formatAwsCommand } from '../../render/aws-command.js';
+import { formatAwsCommand } from '../../messages/aws-command.js';
 
 /** Labels an instance with its `Name` tag and its id. */
 export function instanceLabel({ id, tags }: Pick<InstanceSurvey, 'id' | 'tags'>): string {

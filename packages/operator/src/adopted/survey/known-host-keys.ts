@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { type HostKey, parseHostKey, variable } from '@moult/aws/internal';
-import { childEnvironment } from '../../program/child-environment.js';
+import { childEnvironment } from '../../account/child-environment.js';
 
 const run = promisify(execFile);
 

@@ -52,7 +52,7 @@ test('if the declared port is closed, no request goes to another one', async () 
   expect(await find(2181, 8080)).toMatchObject({ api: { port: 8080 } });
 });
 
-// The error that Node.js 20 reports when a certificate does not match the host name.
+// The error that Node.js reports when a certificate does not match the host name.
 const differs = "Hostname/IP does not match certificate's altnames:";
 test.each([
   [`${differs} IP: 127.0.0.1 is not in the cert's list: 10.0.0.5, 10.0.0.6 (/version)`, '10.0.0.5'],

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import type { ServerFacts } from '@moult/aws/internal';
-import { shellWord } from '../../render/shell-word.js';
+import { shellWord } from '../../messages/shell-word.js';
 import type { Finding } from './finding.js';
 
 /**

@@ -1,4 +1,4 @@
-import { columnLines } from '../../render/column-lines.js';
+import { columnLines } from '../../messages/column-lines.js';
 import type { Readers } from './ask-members.js';
 import type { Finding } from './finding.js';
 import { instanceLabel } from './instances.js';

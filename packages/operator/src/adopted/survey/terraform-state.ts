@@ -1,6 +1,6 @@
 import type { InstanceSurvey } from '@moult/aws/internal';
 import { z } from 'zod';
-import { terraformStateSchema } from '../../provisioned/session/terraform-state-schema.js';
+import { terraformStateSchema } from '../../state/terraform-state-schema.js';
 import type { Finding } from './finding.js';
 import { instanceLabel } from './instances.js';
 

@@ -1,5 +1,5 @@
-import type { AccessOptions } from '../../provisioned/commands/access-request.js';
-import type { AccessResult } from '../../provisioned/commands/access.js';
+import type { AccessOptions } from './access-request.js';
+import type { AccessResult } from './manage-access.js';
 import type { Command } from '../command.js';
 import { yesOption } from '../options.js';
 

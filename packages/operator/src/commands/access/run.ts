@@ -1,5 +1,5 @@
-import { type AccessRequest, accessRequest } from '../../provisioned/commands/access-request.js';
-import { type AccessResult, manageAccess } from '../../provisioned/commands/access.js';
+import { type AccessRequest, accessRequest } from './access-request.js';
+import { type AccessResult, manageAccess } from './manage-access.js';
 import type { OpenProvisioned } from '../command.js';
 import type { CommandRequest } from './index.js';
 

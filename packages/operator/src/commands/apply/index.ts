@@ -1,5 +1,5 @@
-import type { PlanBasis } from '../../defined/saved-plan.js';
-import type { RunOptions } from '../../locate/open-cluster.js';
+import type { PlanBasis } from './saved-plan.js';
+import type { RunOptions } from '../open-cluster.js';
 import type { ApplyOptions } from '../api.js';
 import type { Command } from '../command.js';
 import { noBackupOption, rehearsalOption, rolloutOptions, yesOption } from '../options.js';

@@ -1,6 +1,6 @@
-import { withAdoptedChange } from '../../defined/adopted-change.js';
-import { applyChange } from '../../defined/plan-and-apply.js';
-import { readProvisionedChange } from '../../defined/provisioned-change.js';
+import { withAdoptedChange } from './adopted-change.js';
+import { applyChange } from './plan-and-apply.js';
+import { readProvisionedChange } from './provisioned-change.js';
 import { checkBackup } from '../check-backup.js';
 import { type OpenAdopted, type OpenProvisioned, requireDefinition } from '../command.js';
 import type { CommandRequest } from './index.js';

@@ -1,8 +1,8 @@
 import { CommandFailed } from '@moult/service';
-import { openBuildContext } from '../../build/build-context.js';
-import { buildImages } from '../../build/build-images.js';
-import type { DefinedCluster } from '../../defined/context.js';
-import type { Frontend } from '../../program/frontend.js';
+import { openBuildContext } from './build-context.js';
+import { buildImages } from './build-images.js';
+import type { DefinedCluster } from '../../locate/defined-cluster.js';
+import type { Frontend } from '../../messages/frontend.js';
 import type { BuildOptions } from '../api.js';
 
 /** Refuses options that exclude each other. */

@@ -1,11 +1,8 @@
-import type { ConnectRequest } from '../../tunnel/with-tunnel.js';
+import type { ConnectRequest } from './with-tunnel.js';
 import type { Command } from '../command.js';
 
-/** The request of `connect`. */
-export type CommandRequest = Pick<ConnectRequest, 'command' | 'print' | 'use'> & { readonly ui?: true };
-
 /** The command `connect`. */
-export const connectCommand: Command<CommandRequest, number> = {
+export const connectCommand: Command<ConnectRequest, number> = {
   name: 'connect',
   group: 'Inspect',
   summary: 'open a tunnel to the members',

@@ -1,4 +1,4 @@
-import type { Created } from '../../provisioned/commands/create.js';
+import type { Created } from '../../provisioned/rollout/create.js';
 import type { Command } from '../command.js';
 import { unusedYesOption } from '../options.js';
 

@@ -1,4 +1,4 @@
-import { create, type Created } from '../../provisioned/commands/create.js';
+import { create, type Created } from '../../provisioned/rollout/create.js';
 import type { OpenProvisioned } from '../command.js';
 
 /** Creates or repairs the cluster of a release. */

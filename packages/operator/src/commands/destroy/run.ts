@@ -1,4 +1,4 @@
-import { destroy } from '../../provisioned/commands/destroy.js';
+import { destroy } from './destroy.js';
 import type { OpenProvisioned } from '../command.js';
 import type { CommandRequest } from './index.js';
 

@@ -2,7 +2,7 @@ import { withManagedAdopted } from '../../adopted/with-managed.js';
 import { backUpBeforeChange } from '../../backup/backup.js';
 import { readRunningStack } from '../../backup/cluster-state.js';
 import { warnOfUnrestorableBackup } from '../../backup/restorable-backups.js';
-import { prepareFinalization } from '../../defined/recover.js';
+import { prepareFinalization } from '../rollback/recover.js';
 import { openSsh } from '../../provisioned/rollout/open-ssh.js';
 import { readProvisioned } from '../../provisioned/rollout/provisioned-cluster.js';
 import { admitSession } from '../../provisioned/session/admit-session.js';

@@ -1,6 +1,6 @@
 import type { Entry } from '@moult/rolling-upgrade/internal';
 import { runRecordsOf } from '../../adopted/managed-adopted.js';
-import type { RunRecords } from '../../operations/current-run.js';
+import type { RunRecords } from '../../state/current-run.js';
 import { recordsOf } from '../../provisioned/session/cluster-session.js';
 import { printJournal, readRunJournal } from '../../rollout/journal.js';
 import type { OpenAdopted, OpenProvisioned } from '../command.js';

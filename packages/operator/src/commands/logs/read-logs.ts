@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { quoted, serviceLogScript } from '@moult/aws/internal';
 import { CommandFailed } from '@moult/service';
 import { parsePointInTime } from '../../backup/point-in-time.js';
-import { parseDuration } from '../../config/duration.js';
+import { parseDuration } from '../../account/settings/duration.js';
 import type { LogListener, LogOptions, SshOptions } from '../api.js';
 import { findNode, type NodeAccess, runOnNode } from '../ssh/node-access.js';
 

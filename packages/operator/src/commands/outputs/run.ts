@@ -1,4 +1,4 @@
-import { printOutputs } from '../../provisioned/commands/outputs.js';
+import { printOutputs } from './outputs.js';
 import type { Outputs } from '../../provisioned/rollout/outputs.js';
 import type { OpenProvisioned } from '../command.js';
 

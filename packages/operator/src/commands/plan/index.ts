@@ -1,5 +1,5 @@
 import type { AdoptedOptions } from '../../adopted/managed-adopted.js';
-import type { PlanBasis } from '../../defined/saved-plan.js';
+import type { PlanBasis } from '../apply/saved-plan.js';
 import type { PlanResult } from '../../rollout/plan.js';
 import type { Command } from '../command.js';
 import {

@@ -1,7 +1,7 @@
 import { withManagedAdopted } from '../../adopted/with-managed.js';
-import { withAdoptedChange } from '../../defined/adopted-change.js';
-import { type Change, planChange } from '../../defined/plan-and-apply.js';
-import { readProvisionedChange } from '../../defined/provisioned-change.js';
+import { withAdoptedChange } from '../apply/adopted-change.js';
+import { type Change, planChange } from '../apply/plan-and-apply.js';
+import { readProvisionedChange } from '../apply/provisioned-change.js';
 import { readProvisioned } from '../../provisioned/rollout/provisioned-cluster.js';
 import { planCluster } from '../../rollout/plan.js';
 import type { OpenAdopted, OpenProvisioned } from '../command.js';

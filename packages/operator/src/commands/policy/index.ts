@@ -1,5 +1,5 @@
 import type { PolicyDocument } from '@moult/aws/internal';
-import type { PolicyRequest } from '../../provisioned/commands/policy.js';
+import type { PolicyRequest } from './provisioned-policy.js';
 import type { Command } from '../command.js';
 
 /** The request of `policy`. */

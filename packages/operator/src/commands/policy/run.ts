@@ -1,9 +1,9 @@
 import type { PolicyDocument } from '@moult/aws/internal';
-import { buildAdoptedPolicy } from '../../adopted/policy-for.js';
-import { deriveImagePolicy } from '../../build/image-permissions.js';
-import type { DefinedCluster } from '../../defined/context.js';
-import { policyToPrint } from '../../program/policy-parts.js';
-import { buildProvisionedPolicy } from '../../provisioned/commands/policy.js';
+import { buildAdoptedPolicy } from './adopted-policy.js';
+import { deriveImagePolicy } from './image-permissions.js';
+import type { DefinedCluster } from '../../locate/defined-cluster.js';
+import { policyToPrint } from './policy-parts.js';
+import { buildProvisionedPolicy } from './provisioned-policy.js';
 import type { SessionOptions } from '../../provisioned/session/open-session.js';
 import type { OpenAdopted } from '../command.js';
 import type { CommandRequest } from './index.js';

@@ -1,4 +1,4 @@
-import { preflight } from '../../provisioned/commands/preflight.js';
+import { preflight } from './preflight.js';
 import type { Finding } from '../../provisioned/preflight/finding.js';
 import type { SessionOptions } from '../../provisioned/session/open-session.js';
 

@@ -1,4 +1,4 @@
-import { renewCertificates } from '../../provisioned/commands/renew-certificates.js';
+import { renewCertificates } from './renew-certificates.js';
 import type { OpenProvisioned } from '../command.js';
 import { renewalModes, type CommandRequest } from './index.js';
 

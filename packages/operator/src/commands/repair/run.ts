@@ -1,4 +1,4 @@
-import { repairDefined } from '../../defined/recover.js';
+import { repairDefined } from '../rollback/recover.js';
 import { type OpenProvisioned, requireDefinition } from '../command.js';
 
 /** Replaces the failed nodes. */

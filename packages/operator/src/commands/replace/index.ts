@@ -1,4 +1,4 @@
-import type { RunOptions } from '../../locate/open-cluster.js';
+import type { RunOptions } from '../open-cluster.js';
 import type { Command } from '../command.js';
 import { rolloutOptions } from '../options.js';
 

@@ -1,5 +1,5 @@
-import { replaceDefined } from '../../defined/recover.js';
-import { replace } from '../../provisioned/commands/replace.js';
+import { replaceDefined } from '../rollback/recover.js';
+import { replace } from '../../provisioned/rollout/replace.js';
 import type { OpenProvisioned } from '../command.js';
 import type { CommandRequest } from './index.js';
 

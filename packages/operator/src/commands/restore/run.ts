@@ -1,7 +1,7 @@
 import { abandonRestore } from '../../backup/abandon-restore.js';
 import { restore } from '../../backup/restore.js';
-import { restoreDefined } from '../../defined/restore.js';
-import { loadRecordedSession } from '../../defined/sessions.js';
+import { restoreDefined } from './restore-defined.js';
+import { loadRecordedSession } from '../../locate/recorded-sessions.js';
 import type { OpenProvisioned } from '../command.js';
 import type { CommandRequest } from './index.js';
 

@@ -1,6 +1,6 @@
 import { withManagedAdopted } from '../../adopted/with-managed.js';
-import { rollBackDefined } from '../../defined/recover.js';
-import { rollback } from '../../provisioned/commands/operate.js';
+import { rollBackDefined } from './recover.js';
+import { rollback } from '../../provisioned/rollout/operate.js';
 import { rollBackCluster } from '../../rollout/rollback.js';
 import { checkBackup } from '../check-backup.js';
 import type { OpenAdopted, OpenProvisioned } from '../command.js';

@@ -6,12 +6,12 @@ import {
   readMissingDenial,
   readMissingIsolation,
   readOutdatedWorkflows,
-} from '../../defined/missing-isolation.js';
-import { readMissingProtections, readMissingReleaseProtections } from '../../defined/missing-protections.js';
-import type { Status } from '../../provisioned/commands/operate.js';
+} from './missing-isolation.js';
+import { readMissingProtections, readMissingReleaseProtections } from './missing-protections.js';
+import type { Status } from '../../provisioned/rollout/operate.js';
 import { readProvisioned } from '../../provisioned/rollout/provisioned-cluster.js';
 import type { ClusterSession } from '../../provisioned/session/cluster-session.js';
-import { formatNodeHints } from '../../render/ssh-command.js';
+import { formatNodeHints } from '../../messages/ssh-command.js';
 import { printClusterStatus, type RunStatus } from '../../rollout/status.js';
 import type { OpenAdopted, OpenProvisioned } from '../command.js';
 import type { ClusterStatus, NodeStatus } from '../results.js';

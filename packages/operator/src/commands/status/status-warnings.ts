@@ -1,4 +1,4 @@
-import type { Running } from '../../defined/missing-protections.js';
+import type { Running } from './missing-protections.js';
 import type { readProvisioned } from '../../provisioned/rollout/provisioned-cluster.js';
 import type { ClusterSession } from '../../provisioned/session/cluster-session.js';
 

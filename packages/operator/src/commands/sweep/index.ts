@@ -1,4 +1,4 @@
-import type { SweptEnvironment } from '../../provisioned/commands/sweep.js';
+import type { SweptEnvironment } from './sweep.js';
 import type { Command } from '../command.js';
 import { unusedYesOption } from '../options.js';
 

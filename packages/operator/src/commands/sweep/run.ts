@@ -1,4 +1,4 @@
-import { sweepAll, type SweptEnvironment } from '../../provisioned/commands/sweep.js';
+import { sweepAll, type SweptEnvironment } from './sweep.js';
 import type { SessionOptions } from '../../provisioned/session/open-session.js';
 import type { CommandRequest } from './index.js';
 

@@ -1,5 +1,5 @@
-import type { RunOptions } from '../../locate/open-cluster.js';
-import type { LeaderChange } from '../../switchover/switch-over.js';
+import type { RunOptions } from '../open-cluster.js';
+import type { LeaderChange } from '../../rollout/switchover/switch-over.js';
 import type { Command } from '../command.js';
 import { acceptLossOption, yesOption } from '../options.js';
 

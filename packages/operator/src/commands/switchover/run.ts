@@ -1,5 +1,5 @@
-import type { LeaderChange } from '../../switchover/switch-over.js';
-import { switchOverAdopted, switchOverProvisioned } from '../../switchover/switchover-commands.js';
+import type { LeaderChange } from '../../rollout/switchover/switch-over.js';
+import { switchOverAdopted, switchOverProvisioned } from './switchover-commands.js';
 import type { OpenAdopted, OpenProvisioned } from '../command.js';
 import type { CommandRequest } from './index.js';
 

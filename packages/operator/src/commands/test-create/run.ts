@@ -1,4 +1,4 @@
-import { testCreate, type ThrowawayOptions } from '../../provisioned/commands/test-create.js';
+import { testCreate, type ThrowawayOptions } from './test-create.js';
 import type { SessionOptions } from '../../provisioned/session/open-session.js';
 
 /** Runs the test in a new throwaway environment. */

@@ -1,5 +1,5 @@
-import type { ThrowawayOptions } from '../../provisioned/commands/test-create.js';
-import { testUpgrade } from '../../provisioned/commands/test-upgrade.js';
+import type { ThrowawayOptions } from '../test-create/test-create.js';
+import { testUpgrade } from './test-upgrade.js';
 import type { SessionOptions } from '../../provisioned/session/open-session.js';
 
 /** Runs the test in a new throwaway environment. */

@@ -1,7 +1,7 @@
 import { withManagedAdopted } from '../../adopted/with-managed.js';
 import { upgradeWithBackup } from '../../backup/release-backup.js';
-import { findProjectFolder } from '../../config/project-folder.js';
-import { refuseUnrehearsedUpgrade } from '../../defined/adopted-guard.js';
+import { findProjectFolder } from '../../account/settings/project-folder.js';
+import { refuseUnrehearsedUpgrade } from '../../locate/adopted-guard.js';
 import { upgradeCluster } from '../../rollout/upgrade.js';
 import type { OpenAdopted, OpenProvisioned } from '../command.js';
 import type { CommandRequest } from './index.js';

@@ -1,7 +1,7 @@
 import type { LoginEntry } from '@moult/aws/internal';
 import type { AccessContext, ApplicationLogin, ApplicationLogins } from '@moult/service';
 import { type ClusterSession, secretsOf } from '../session/cluster-session.js';
-import { shellWord } from '../../render/shell-word.js';
+import { shellWord } from '../../messages/shell-word.js';
 import { type AccessRecords, findLostApplications, findUngrantedLogins } from './decide-logins.js';
 import { readLoginEntries, readRevokedLogins, recordLoginEvent } from './login-journal.js';
 

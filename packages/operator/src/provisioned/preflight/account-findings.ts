@@ -31,8 +31,8 @@ import {
 import type { Need } from './need.js';
 import { networkScope } from './network-scope.js';
 import type { ClusterId } from '../session/cluster-stores.js';
-import type { CommandHints } from '../../render/command-hints.js';
-import type { Config } from '../../config/config.js';
+import type { CommandHints } from '../../messages/command-hints.js';
+import type { Config } from '../../account/settings/config.js';
 import type { CloudAccess } from '../../account/cloud-access.js';
 import type { DesiredDeployment } from '../release/desired-deployment.js';
 

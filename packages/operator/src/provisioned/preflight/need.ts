@@ -1,7 +1,7 @@
 import { listClusterInstances, listVpcs } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { EC2Client } from '@aws-sdk/client-ec2';
-import type { Config } from '../../config/config.js';
+import type { Config } from '../../account/settings/config.js';
 import { defaults } from '../session/resolve-settings.js';
 import type { ClusterId } from '../session/cluster-stores.js';
 

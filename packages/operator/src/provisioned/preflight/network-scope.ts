@@ -1,6 +1,6 @@
 import type { PolicyScope } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
-import type { Config } from '../../config/config.js';
+import type { Config } from '../../account/settings/config.js';
 
 type CurrentCluster = Pick<ClusterDescription, 'vpcId' | 'nodes' | 'network' | 'names'>;
 

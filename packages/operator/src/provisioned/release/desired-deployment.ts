@@ -5,7 +5,7 @@ import {
   requireCapability,
   type ServiceDefinition,
 } from '@moult/service';
-import type { Config } from '../../config/config.js';
+import type { Config } from '../../account/settings/config.js';
 
 /** The target of a provisioned cluster: its image and its Terraform configuration. A definition and a ready-made release both map to it. */
 export interface DesiredDeployment {

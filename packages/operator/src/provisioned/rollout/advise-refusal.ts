@@ -1,7 +1,7 @@
 import { describeRefusal } from '@moult/rolling-upgrade';
 import type { Observation, Refusal } from '@moult/rolling-upgrade/internal';
-import { describeCauses } from '../../diagnosis/remedies.js';
-import type { CommandHints } from '../../render/command-hints.js';
+import { describeCauses } from '../../rollout/diagnosis/remedies.js';
+import type { CommandHints } from '../../messages/command-hints.js';
 import type { RepairAdvice, RolloutRequest, Target } from '../../rollout/managed-cluster.js';
 import {
   adviseIfBlocked,

@@ -13,8 +13,7 @@ import {
 import { claimCluster, refuseDefinedCluster } from '../session/cluster-owner.js';
 import { clientLines } from '../session/resolve-clients.js';
 import { reclaimedLines, type ReclaimedData, clearOrphans, findReclaimable } from '../stack/clear-orphans.js';
-import { sayStackChanges } from '../../program/say.js';
-import { cautionLine } from '../../render/plan-lines.js';
+import { cautionLine } from '../../messages/plan-lines.js';
 import { withClusterLease, workspaceOf } from '../stack/with-cluster-lease.js';
 import { changeLines } from '../stack/change-lines.js';
 import { ensureSecrets } from '../stack/ensure-secrets.js';
@@ -40,8 +39,10 @@ import { fitToVolumes, refuseBusyVolumes } from '../stack/volume-changes.js';
 import type { PlannedChange } from '../terraform/messages.js';
 import type { SavedPlan } from '../terraform/terraform.js';
 import { isDefined } from '../release/desired-deployment.js';
-import { type CommandHints, nameSetting } from '../../render/command-hints.js';
+import type { CommandHints } from '../../messages/command-hints.js';
 import type { StackRequest } from '../stack/stack-request.js';
+import { nameSetting } from '../../account/settings/sources.js';
+import { sayStackChanges } from '../../messages/say-details.js';
 
 /** The applied stack, with the image and strategy for its nodes. */
 export interface AppliedStack extends Pick<ChosenSpec, 'image' | 'strategy'> {
@@ -85,7 +86,7 @@ export async function applyStack(from: ClusterSession, request: StackRequest = {
     // replaced.
     if (existing !== null || holdsData) refuseForbidden(plan.changes, chosen.spec);
     await refuseBusyVolumes(session, plan.changes);
-    sayStackChanges(session.say, changeLines(plan.changes, existing === null ? 'new' : 'stands'), 'apply');
+    sayStackChanges(session, changeLines(plan.changes, existing === null ? 'new' : 'stands'), 'apply');
     await request.beforeApply?.(session, state);
     await stack.apply(plan);
     const description = await readApplied(session, plan.changes);

@@ -1,8 +1,8 @@
-import { findBlocker } from '../../operations/admit.js';
-import { describeOperation } from '../../operations/describe-operation.js';
-import { chooseStep, formatStep } from '../../operations/next-step.js';
-import { runOf } from '../../operations/operation.js';
-import { readUnfinished } from '../../operations/unfinished.js';
+import { findBlocker } from '../../state/admit.js';
+import { describeOperation } from '../../state/describe-operation.js';
+import { chooseStep, formatStep } from '../../state/next-step.js';
+import { runOf } from '../../state/operation.js';
+import { readUnfinished } from '../../state/unfinished.js';
 import type { RepairAdvice } from '../../rollout/managed-cluster.js';
 import { assignCommand } from '../session/admit-session.js';
 import type { ClusterSession } from '../session/cluster-session.js';

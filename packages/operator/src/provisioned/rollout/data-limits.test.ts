@@ -3,7 +3,7 @@ import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { type LimitVerdict, requireCapability } from '@moult/service';
 import { expect, test } from 'vitest';
 import { recordControl } from '../../rollout/control-run.js';
-import { observeCurrentRun, journalOf, runToResume } from '../../operations/current-run.js';
+import { observeCurrentRun, journalOf, runToResume } from '../../state/current-run.js';
 import { BackupAccount } from '../../testing/backup-account.js';
 import { recordHaltedRun } from '../../testing/stopped-run.js';
 import { description } from '../../testing/test-session.js';

@@ -1,8 +1,8 @@
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { Intent, Observation, Plan } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type LimitVerdict } from '@moult/service';
-import { reasonPlaceholder } from '../../render/command-hints.js';
-import { observeCurrentRun } from '../../operations/current-run.js';
+import { reasonPlaceholder } from '../../messages/command-hints.js';
+import { observeCurrentRun } from '../../state/current-run.js';
 import { type ClusterSession, recordsOf } from '../session/cluster-session.js';
 import { withClusterLease } from '../stack/with-cluster-lease.js';
 import { openObservedCluster } from './open-run.js';

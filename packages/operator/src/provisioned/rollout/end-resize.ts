@@ -2,9 +2,9 @@ import { listClusterInstances, markVolumesRemoved, updateMemberTags } from '@mou
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { countNodesAfter } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
-import { reasonPlaceholder } from '../../render/command-hints.js';
-import { observeCurrentRun, type ObservedRun, runUnderWay } from '../../operations/current-run.js';
-import { recordCleanup } from '../../operations/records.js';
+import { reasonPlaceholder } from '../../messages/command-hints.js';
+import { observeCurrentRun, type ObservedRun, runUnderWay } from '../../state/current-run.js';
+import { recordCleanup } from '../../state/records.js';
 import { requireProvisioning } from '../release/desired-deployment.js';
 import { clusterId, type ClusterSession, recordsOf } from '../session/cluster-session.js';
 import { findSurplusVolumes, type StackState } from '../session/stack-state.js';

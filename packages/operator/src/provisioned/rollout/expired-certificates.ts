@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { dateText } from '@moult/rolling-upgrade/internal';
 import type { RepairAdvice } from '../../rollout/managed-cluster.js';
 import { type ClusterSession, recordsOf, secretsOf } from '../session/cluster-session.js';
-import { readSecretsNote } from '../../operations/secrets-note.js';
+import { readSecretsNote } from '../../state/secrets-note.js';
 
 /** Returns when the members' stored certificates expired, in milliseconds since the epoch. Null if they are valid, or cannot be replaced. */
 export async function readExpiry(session: ClusterSession): Promise<number | null> {

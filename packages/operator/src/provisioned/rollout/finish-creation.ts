@@ -20,13 +20,13 @@ import { addInitialSize } from './lost-replicas.js';
 import { observeCluster } from './observe-cluster.js';
 import { repairAdvice } from './repair-advice.js';
 import { restoreSharedSecret } from './restore-shared-secret.js';
-import { summariseDataRepairs } from '../../render/data-repair-lines.js';
+import { summariseDataRepairs } from '../../messages/data-repair-lines.js';
 import { type ClusterSummary, saySummary, summarise } from './summary.js';
 import { type ClusterValues, clusterValues } from '../../rollout/members.js';
 import { type RetryControl, readWithRetry, writeWithRetry } from './trial-value.js';
 import type { Runner } from '../../rollout/managed-cluster.js';
 import { sshRoute } from '../../account/ssh-route.js';
-import { reportOutcome } from '../../program/outcome.js';
+import { reportOutcome } from '../../messages/outcome.js';
 import { requireProvisioning } from '../release/desired-deployment.js';
 import { listClusterCautions } from '../stack/cluster-cautions.js';
 
@@ -53,7 +53,7 @@ export async function finishCreation(
     const polling = { clock: opened.observationPorts.clock, stop: session.interrupts.first };
     await runSmokeTest(runnerOf(session), clusterValues(service, opened.reach), polling);
   }
-  saySummary(summary, requireProvisioning(session.release), session.say, session.release.service.roleNames);
+  saySummary(summary, requireProvisioning(session.release), session, session.release.service.roleNames);
   return summary;
 }
 
@@ -100,7 +100,7 @@ export async function finishUpgrade(session: ClusterSession, description: Cluste
   const refusal = await enableAuthentication(session, description, opened);
   if (refusal !== null) session.say(refusal);
   const summary = await describeCluster(session, description, opened);
-  saySummary(summary, requireProvisioning(session.release), session.say, session.release.service.roleNames);
+  saySummary(summary, requireProvisioning(session.release), session, session.release.service.roleNames);
 }
 
 /** Prints the members and how to connect. */
@@ -110,7 +110,7 @@ export async function sayCluster(
 ): Promise<ClusterSummary> {
   await using opened = await openObservedCluster(session, description);
   const summary = await describeCluster(session, description, opened);
-  saySummary(summary, requireProvisioning(session.release), session.say, session.release.service.roleNames);
+  saySummary(summary, requireProvisioning(session.release), session, session.release.service.roleNames);
   return summary;
 }
 

@@ -6,7 +6,7 @@ import {
 } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { type Clock, errorMessage } from '@moult/rolling-upgrade/internal';
-import { cautionLine } from '../../render/plan-lines.js';
+import { cautionLine } from '../../messages/plan-lines.js';
 import { observeUntilHealthy } from '../../rollout/observe-until-healthy.js';
 import { openForObservation, SshPools } from '../engine/open-cluster.js';
 import { nodesOf } from '../engine/release-of.js';

@@ -1,7 +1,7 @@
 import type { Refusal } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
 import type { DesiredDeployment } from '../release/desired-deployment.js';
-import { commandHints } from '../../render/command-hints.js';
+import { commandHints } from '../../messages/command-hints.js';
 import { consulLoopback } from '@moult/consul-probe/internal';
 import { adviseIntermediateVersion } from './intermediate-version.js';
 

@@ -1,5 +1,5 @@
 import type { Refusal } from '@moult/rolling-upgrade/internal';
-import type { CommandHints } from '../../render/command-hints.js';
+import type { CommandHints } from '../../messages/command-hints.js';
 import { type DesiredDeployment, isDefined } from '../release/desired-deployment.js';
 
 /** Advice for an unsupported version step: a sentence and the first command to run. */

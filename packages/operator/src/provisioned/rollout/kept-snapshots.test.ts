@@ -1,9 +1,9 @@
 import type { KeptSnapshot } from '@moult/aws/internal';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
-import { pruneSnapshots } from '../commands/sweep.js';
+import { pruneSnapshots } from '../../commands/sweep/sweep.js';
 import { clusterTags, recordedSession } from '../../testing/recorded-session.js';
-import { journalOf } from '../../operations/current-run.js';
+import { journalOf } from '../../state/current-run.js';
 import { keptLine } from './kept-snapshots.js';
 import { prunableSnapshots } from '../../rollout/prunable-snapshots.js';
 

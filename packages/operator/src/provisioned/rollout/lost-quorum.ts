@@ -1,5 +1,5 @@
 import type { Diagnosis, Observation } from '@moult/rolling-upgrade/internal';
-import type { CommandHints } from '../../render/command-hints.js';
+import type { CommandHints } from '../../messages/command-hints.js';
 import type { RepairAdvice } from '../../rollout/managed-cluster.js';
 
 /**

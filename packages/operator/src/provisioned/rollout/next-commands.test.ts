@@ -8,7 +8,7 @@ import {
   Scenario,
 } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
-import { commandHints } from '../../render/command-hints.js';
+import { commandHints } from '../../messages/command-hints.js';
 import { adviseRefusal } from './advise-refusal.js';
 import { repairAdvice } from './repair-advice.js';
 

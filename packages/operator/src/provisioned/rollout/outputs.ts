@@ -1,8 +1,9 @@
 import { type ClusterSecrets, parameterFolders } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { ClientSupport, ServiceDefinition } from '@moult/service';
-import { columnLines } from '../../render/column-lines.js';
-import { type CommandHints, nameSetting } from '../../render/command-hints.js';
+import { columnLines } from '../../messages/column-lines.js';
+import type { CommandHints } from '../../messages/command-hints.js';
+import { nameSetting } from '../../account/settings/sources.js';
 
 /** A cluster's outputs for applications and other stacks. Contains no secret. */
 export interface Outputs {

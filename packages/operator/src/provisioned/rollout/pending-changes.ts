@@ -1,4 +1,4 @@
-import { cautionLine } from '../../render/plan-lines.js';
+import { cautionLine } from '../../messages/plan-lines.js';
 import type { ClusterSession } from '../session/cluster-session.js';
 import { warnOfMissingDenial } from '../stack/role-denial.js';
 import type { PlannedChange } from '../terraform/messages.js';

@@ -1,7 +1,6 @@
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { Observation } from '@moult/rolling-upgrade/internal';
-import { sayStackChanges } from '../../program/say.js';
-import { readSystem } from '../../report/image-facts.js';
+import { readSystem } from '../../rollout/report/image-facts.js';
 import type { Preview } from '../../rollout/managed-cluster.js';
 import { isWaitedFor } from '../../rollout/observe-until-healthy.js';
 import { planStack } from './apply-stack.js';
@@ -18,6 +17,7 @@ import { refuseBusyVolumes } from '../stack/volume-changes.js';
 import { refuseWeakerAccess } from './refuse-weaker-access.js';
 import { observeStack, stackTarget } from './stack-target.js';
 import { readCautions } from './finish-creation.js';
+import { sayStackChanges } from '../../messages/say-details.js';
 
 /** Prints Terraform's plan. `running` is null if the cluster has no instances, so that the plan is one of a creation. */
 export async function previewStack(
@@ -44,7 +44,7 @@ export async function previewStack(
     return withoutNodes(`Terraform can plan the rest after: ${hints.other('create')}`);
   if (running !== null) refuseForbidden(changes, spec);
   await refuseBusyVolumes(session, changes);
-  sayStackChanges(say, changeLines(changes, planned.existing === null ? 'new' : 'stands'), 'preview');
+  sayStackChanges(session, changeLines(changes, planned.existing === null ? 'new' : 'stands'), 'preview');
   const { id, name, version } = image.image;
   say(`image: ${name} ${version} (${id}), ${release.service.name} ${image.serviceVersion}`);
   if (running === null) return withoutNodes(await describeCreation(session, spec.nodes, id));

@@ -1,8 +1,8 @@
 import { listClusterInstances, type RunRecord, tagKeys, tagOf } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { requireCapability } from '@moult/service';
-import { observeCurrentRun, isRunnerGone } from '../../operations/current-run.js';
-import type { OperationCommand } from '../../operations/operation.js';
+import { observeCurrentRun, isRunnerGone } from '../../state/current-run.js';
+import type { OperationCommand } from '../../state/operation.js';
 import type {
   Deployment,
   Described,

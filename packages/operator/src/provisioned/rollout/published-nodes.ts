@@ -1,7 +1,7 @@
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { hasLeader, hasPassed } from '@moult/rolling-upgrade/internal';
 import type { ServiceDefinition } from '@moult/service';
-import { observeCurrentRun, type ObservedRun } from '../../operations/current-run.js';
+import { observeCurrentRun, type ObservedRun } from '../../state/current-run.js';
 import { emptyObservation } from '../../rollout/members.js';
 import { type ClusterSession, recordsOf } from '../session/cluster-session.js';
 

@@ -1,7 +1,7 @@
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { Diagnosis, Observation } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
-import { adviseGrowth, describeCauses } from '../../diagnosis/remedies.js';
+import { adviseGrowth, describeCauses } from '../../rollout/diagnosis/remedies.js';
 import type { RolloutRequest } from '../../rollout/managed-cluster.js';
 import type { ClusterSession } from '../session/cluster-session.js';
 import { addInitialSize } from './lost-replicas.js';

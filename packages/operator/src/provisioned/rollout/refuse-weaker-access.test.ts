@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { consul } from '@moult/consul-probe/service';
-import { create } from '../commands/create.js';
+import { create } from './create.js';
 import { checkUpgrade } from '../../testing/check-upgrade.js';
 import { type ClusterSession, secretsOf } from '../session/cluster-session.js';
 import { account, testSession } from '../../testing/test-session.js';

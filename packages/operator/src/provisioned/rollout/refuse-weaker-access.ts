@@ -2,7 +2,7 @@ import { CommandFailed, type Reason, type SecurityFeature } from '@moult/service
 import { requireProvisioning, type DesiredDeployment } from '../release/desired-deployment.js';
 import { openAllowedOperatorSecrets } from '../session/cluster-secrets.js';
 import type { SecretStores } from '../session/cluster-stores.js';
-import type { CommandHints } from '../../render/command-hints.js';
+import type { CommandHints } from '../../messages/command-hints.js';
 
 const refusals: Readonly<Record<SecurityFeature, { reason: Reason; uses: string; otherwise: string }>> = {
   authentication: {

@@ -1,7 +1,7 @@
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { Plan } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type LoginUse } from '@moult/service';
-import { observeCurrentRun } from '../../operations/current-run.js';
+import { observeCurrentRun } from '../../state/current-run.js';
 import type { Described, RepairAdvice } from '../../rollout/managed-cluster.js';
 import type { ClusterSummary } from './summary.js';
 import { type ClusterSession, recordsOf } from '../session/cluster-session.js';

@@ -7,8 +7,8 @@ import {
   type Observation,
 } from '@moult/rolling-upgrade/internal';
 import type { ServiceDefinition } from '@moult/service';
-import { type Advice, adviseGrowth, adviseOnProblem } from '../../diagnosis/remedies.js';
-import type { CommandHints } from '../../render/command-hints.js';
+import { type Advice, adviseGrowth, adviseOnProblem } from '../../rollout/diagnosis/remedies.js';
+import type { CommandHints } from '../../messages/command-hints.js';
 import type { RepairAdvice } from '../../rollout/managed-cluster.js';
 import { nodesOf } from '../engine/release-of.js';
 import type { DesiredDeployment } from '../release/desired-deployment.js';

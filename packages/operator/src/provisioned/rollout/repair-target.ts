@@ -3,7 +3,7 @@ import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { diagnose } from '@moult/rolling-upgrade';
 import { defaultSettings, type Observation, type Selection } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
-import type { ObservedRun } from '../../operations/current-run.js';
+import type { ObservedRun } from '../../state/current-run.js';
 import type { Target } from '../../rollout/managed-cluster.js';
 import { nodesOf } from '../engine/release-of.js';
 import { chooseImage, type ChosenImage } from '../session/choose-image.js';

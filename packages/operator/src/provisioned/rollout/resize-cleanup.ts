@@ -2,7 +2,7 @@ import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { deadlinesOf, defaultSettings, errorMessage } from '@moult/rolling-upgrade/internal';
 import { poll } from '@moult/service';
 import { type ClusterSession, recordsOf } from '../session/cluster-session.js';
-import { isCleanupRecorded, recordCleanup } from '../../operations/records.js';
+import { isCleanupRecorded, recordCleanup } from '../../state/records.js';
 import { withClusterLease } from '../stack/with-cluster-lease.js';
 import { openObservedCluster } from './open-run.js';
 

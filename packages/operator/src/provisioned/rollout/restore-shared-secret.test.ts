@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { consulLoopback } from '@moult/consul-probe/internal';
 import { requireCapability, type SharedSecretAnswer } from '@moult/service';
-import { writeSecretsNote } from '../../operations/secrets-note.js';
+import { writeSecretsNote } from '../../state/secrets-note.js';
 import { account, description, instances, testSession } from '../../testing/test-session.js';
 import { finishCreation } from './finish-creation.js';
 import { restoreSharedSecret } from './restore-shared-secret.js';

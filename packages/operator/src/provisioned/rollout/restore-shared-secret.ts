@@ -3,10 +3,10 @@ import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { CommandFailed, type SharedSecret } from '@moult/service';
 import { openObservedCluster } from './open-run.js';
 import { type ClusterSession, clusterId, secretsOf, recordsOf } from '../session/cluster-session.js';
-import { isSettled, readSecretsNote } from '../../operations/secrets-note.js';
+import { isSettled, readSecretsNote } from '../../state/secrets-note.js';
 import { withClusterLease } from '../stack/with-cluster-lease.js';
 import { requireProvisioning } from '../release/desired-deployment.js';
-import { formatAwsCommand } from '../../render/aws-command.js';
+import { formatAwsCommand } from '../../messages/aws-command.js';
 
 /**
  * Restores the cluster's shared secret (such as Consul's gossip key) from the members if the stored one is missing or differs. Members keep

@@ -1,7 +1,7 @@
 import { findImage, type RunRecord } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { CommandFailed } from '@moult/service';
-import type { Config } from '../../config/config.js';
+import type { Config } from '../../account/settings/config.js';
 import { firstRelease } from '../../rollout/next-action.js';
 import type { DesiredDeployment } from '../release/desired-deployment.js';
 import type { ClusterSession } from '../session/cluster-session.js';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { ObservedRun } from '../../operations/current-run.js';
+import type { ObservedRun } from '../../state/current-run.js';
 import { rollbackImage, runOrigin } from './run-origin.js';
 
 const on = (imageId: string, release = 'infra-v2') => ({ release, imageId });

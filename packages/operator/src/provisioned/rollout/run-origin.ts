@@ -1,7 +1,7 @@
 import type { RunRecord } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { Plan } from '@moult/rolling-upgrade/internal';
-import type { ObservedRun } from '../../operations/current-run.js';
+import type { ObservedRun } from '../../state/current-run.js';
 
 /** An image, and the release that launched it. */
 export type ReleaseImage = NonNullable<RunRecord['from']>;

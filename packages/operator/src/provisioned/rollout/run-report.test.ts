@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Ports } from '@moult/rolling-upgrade';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
-import { loadReport } from '../../report/load-report.js';
+import { loadReport } from '../../rollout/report/load-report.js';
 import { assignCluster } from '../../rollout/admit-action.js';
 import type { Target } from '../../rollout/managed-cluster.js';
 import { startRun } from '../../rollout/run-rollout.js';

@@ -2,8 +2,8 @@ import { listClusterInstances, tagKeys, tagOf, templateVersions } from '@moult/a
 import { type ClusterDescription, type ClusterSpec, planAddresses } from '@moult/cluster-stack/internal';
 import type { Observation, Plan, StrategyName } from '@moult/rolling-upgrade/internal';
 import { requireConnectionsForPlan } from '../../account/connection-limit.js';
-import { withAppliedChanges } from '../../report/applied-changes.js';
-import { runEnvironment } from '../../report/environment.js';
+import { withAppliedChanges } from '../../rollout/report/applied-changes.js';
+import { runEnvironment } from '../../rollout/report/environment.js';
 import { refuseDamagingUpgrade } from '../../rollout/damaging-version.js';
 import type { Deployment, PlannedRollout, RepairAdvice, Target } from '../../rollout/managed-cluster.js';
 import { planStack } from './apply-stack.js';

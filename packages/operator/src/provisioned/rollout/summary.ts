@@ -9,17 +9,18 @@ import {
   warningsOf,
 } from '@moult/rolling-upgrade/internal';
 import type { Provisioning } from '@moult/service';
-import { leadershipLine, leadershipOf } from '../../render/leadership.js';
+import { leadershipLine, leadershipOf } from '../../messages/leadership.js';
 import { hostOf } from '../../account/host-of.js';
-import { type AgentStatus, formatAgents, summariseAgents } from '../../render/agent-lines.js';
-import { columnLines } from '../../render/column-lines.js';
-import { type DataRepairStatus, formatDataRepairs } from '../../render/data-repair-lines.js';
-import { sayDetails } from '../../program/say.js';
-import { renameRoles, type RoleNames } from '../../render/role-names.js';
-import { sshCommand } from '../../render/ssh-command.js';
-import type { Config } from '../../config/config.js';
+import { type AgentStatus, formatAgents, summariseAgents } from '../../messages/agent-lines.js';
+import { columnLines } from '../../messages/column-lines.js';
+import { type DataRepairStatus, formatDataRepairs } from '../../messages/data-repair-lines.js';
+import { renameRoles, type RoleNames } from '../../messages/role-names.js';
+import { sshCommand } from '../../messages/ssh-command.js';
+import type { Config } from '../../account/settings/config.js';
 import type { RepairAdvice } from '../../rollout/managed-cluster.js';
 import type { SshRoute } from '../../account/ssh-route.js';
+import type { Output } from '../../messages/outcome.js';
+import { sayDetails } from '../../messages/say-details.js';
 
 /** One row of the node table. */
 interface NodeLine {
@@ -184,7 +185,7 @@ function roleOf(
 export function saySummary(
   summary: ClusterSummary,
   { inspectCommand }: Provisioning,
-  say: (line: string) => void,
+  output: Output,
   roles?: RoleNames,
 ): void {
   const lines = summaryLines(summary, roles);
@@ -199,11 +200,11 @@ export function saySummary(
     `${summary.environment}/${summary.cluster}: ${renameRoles(summary.leadership, roles)}`,
     ...columnLines([['node', 'zone', 'service address', 'version', 'role'], ...rows]),
   ];
-  sayDetails(say, lines, [...table, ...lines.slice(table.length)]);
+  sayDetails(output, lines, [...table, ...lines.slice(table.length)]);
   if (summary.connect === undefined) return;
   const { anonymous, authenticated = anonymous } = inspectCommand;
   const inspect = summary.login === undefined ? anonymous : authenticated;
-  sayDetails(say, [`to connect: ${summary.connect}   then: ${inspect}`], []);
+  sayDetails(output, [`to connect: ${summary.connect}   then: ${inspect}`], []);
 }
 
 function describeRole(role: NodeLine['role'], problems: NodeLine['problems'], roles: RoleNames): string {

@@ -1,6 +1,6 @@
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { StoredLogin } from '@moult/service';
-import { readUnfinished } from '../../operations/unfinished.js';
+import { readUnfinished } from '../../state/unfinished.js';
 import { observeUntilHealthy } from '../../rollout/observe-until-healthy.js';
 import { nodesOf } from '../engine/release-of.js';
 import { openObservedCluster } from './open-run.js';

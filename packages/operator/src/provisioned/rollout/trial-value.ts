@@ -1,6 +1,6 @@
 import type { PollOptions } from '@moult/aws/internal';
 import type { Clock } from '@moult/rolling-upgrade/internal';
-import { pollForLastAnswer } from '../../program/last-answer.js';
+import { pollForLastAnswer } from '../../account/last-answer.js';
 import type { ClusterValues } from '../../rollout/members.js';
 
 /** How long (ms) a test write or read is retried. On a busy host an SSH login takes seconds, and an election delays a write until it ends. */

@@ -1,13 +1,8 @@
 import { listClusterInstances } from '@moult/aws/internal';
-import { describeOperation } from '../../operations/describe-operation.js';
-import type {
-  Operation,
-  OperationCommand,
-  OperationOf,
-  OperationRequest,
-} from '../../operations/operation.js';
-import { admitCommand, type OperationScope } from '../../operations/with-operation.js';
-import { memoize } from '../../program/memoize.js';
+import { describeOperation } from '../../state/describe-operation.js';
+import type { Operation, OperationCommand, OperationOf, OperationRequest } from '../../state/operation.js';
+import { admitCommand, type OperationScope } from '../../state/with-operation.js';
+import { memoize } from '../../account/memoize.js';
 import {
   clusterId,
   type ClusterSession,

@@ -1,7 +1,7 @@
 import { EC2Client } from '@aws-sdk/client-ec2';
 import { expect, test } from 'vitest';
 import type { DesiredDeployment } from '../release/desired-deployment.js';
-import { commandHints } from '../../render/command-hints.js';
+import { commandHints } from '../../messages/command-hints.js';
 import { clusterTags, recordedSession } from '../../testing/recorded-session.js';
 import { description } from '../../testing/test-session.js';
 import { releaseOf } from '../engine/release-of.js';

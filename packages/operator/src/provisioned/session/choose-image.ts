@@ -4,7 +4,7 @@ import type { Image } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import type { EC2Client } from '@aws-sdk/client-ec2';
 import { overlap } from './free-block.js';
-import type { CommandHints } from '../../render/command-hints.js';
+import type { CommandHints } from '../../messages/command-hints.js';
 import type { DesiredDeployment } from '../release/desired-deployment.js';
 
 /** The image to roll out, and the version of the service in it. */

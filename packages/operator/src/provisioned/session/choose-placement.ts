@@ -1,13 +1,13 @@
 import { listVpcs } from '@moult/aws/internal';
 import type { ClusterDescription, ClusterSpec } from '@moult/cluster-stack/internal';
 import { CommandFailed } from '@moult/service';
-import { nameSetting } from '../../render/command-hints.js';
 import type { NodePlacements } from './choose-addresses.js';
 import { findNetwork, type PlacementContext } from './find-network.js';
 import { freeBlock, overlap } from './free-block.js';
 import { describeBlockChange } from './resolve-settings.js';
 import { checkAwsRoute, type RouteNeeds } from './aws-route.js';
 import type { CloudAccess } from '../../account/cloud-access.js';
+import { nameSetting } from '../../account/settings/sources.js';
 
 /** The network location that the nodes had before, from the tags of the data volumes that `destroy` kept. */
 export interface KnownPlacement {

@@ -2,7 +2,7 @@ import { PutObjectCommand } from '@aws-sdk/client-s3';
 import { listResources, removeObject } from '@moult/aws/internal';
 import { CommandFailed } from '@moult/service';
 import type { ClusterStores } from './cluster-stores.js';
-import type { RunRecords } from '../../operations/current-run.js';
+import type { RunRecords } from '../../state/current-run.js';
 import { readObject } from '../../account/read-object.js';
 
 /**

@@ -1,23 +1,23 @@
 import { readCallerIdentity, type Clients, type SshAuth } from '@moult/aws/internal';
 import type { Lifetime } from '@moult/cluster-stack/internal';
 import type { Entry, Observation, RunEvent } from '@moult/rolling-upgrade/internal';
-import type { Config } from '../../config/config.js';
-import { isProduction } from '../../config/production.js';
-import type { Interrupts } from '../../program/interrupts.js';
-import type { RunRecords } from '../../operations/current-run.js';
-import type { CommandHints } from '../../render/command-hints.js';
+import type { Config } from '../../account/settings/config.js';
+import { isProduction } from '../../definition/production.js';
+import type { Interrupts } from '../../messages/interrupts.js';
+import type { RunRecords } from '../../state/current-run.js';
+import type { CommandHints } from '../../messages/command-hints.js';
 import type { DesiredDeployment } from '../release/desired-deployment.js';
 import { clusterPrefix, type SshPools } from '../engine/open-cluster.js';
 import type { PlannedChange } from '../terraform/messages.js';
 import type { TerraformSettings, TerraformSignals } from '../terraform/settings.js';
 import type { CloudAccess } from '../../account/cloud-access.js';
-import type { OperationScope } from '../../operations/with-operation.js';
+import type { OperationScope } from '../../state/with-operation.js';
 import { readStackState, type StackState } from './stack-state.js';
 import type { ChosenImage } from './choose-image.js';
 import type { InstanceTypeFacts } from './instance-type.js';
 import { type ClusterId, type ClusterStores, type SecretStores, secretStores } from './cluster-stores.js';
 import type { Runner } from '../../rollout/managed-cluster.js';
-import type { Frontend } from '../../program/frontend.js';
+import type { Frontend } from '../../messages/frontend.js';
 
 /** An observation of the stack or the nodes, reported as it is made. */
 type Sight =
@@ -62,8 +62,8 @@ export interface ClusterSession {
   readonly say: (line: string) => void;
   /** Called with every event of a run. */
   readonly onEvent?: (event: RunEvent) => void;
-  /** The caller of the command. Default: this process. */
-  readonly frontend?: Frontend;
+  /** The caller of the command. */
+  readonly frontend: Frontend;
   /** Called with every observation of the cluster, for reports. */
   readonly onObservation?: (sight: Sight) => void;
   /** The command that this session was admitted for. It is admitted again whenever it takes the lease. */

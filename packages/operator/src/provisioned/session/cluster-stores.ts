@@ -1,6 +1,6 @@
 import type { EC2Client } from '@aws-sdk/client-ec2';
 import { type Clients, ClusterSecrets, parameterFolders, type ParameterFolders } from '@moult/aws/internal';
-import type { RunRecords } from '../../operations/current-run.js';
+import type { RunRecords } from '../../state/current-run.js';
 
 /** Identifies a cluster within a region. */
 export interface ClusterId {

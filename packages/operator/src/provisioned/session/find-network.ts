@@ -12,8 +12,9 @@ import type { EC2Client } from '@aws-sdk/client-ec2';
 import { chooseAddresses, chooseHolderAddresses, type NodePlacements } from './choose-addresses.js';
 import { networkOf } from './resolve-network.js';
 import type { ClusterId } from './cluster-stores.js';
-import { type CommandHints, nameSetting } from '../../render/command-hints.js';
-import type { Config } from '../../config/config.js';
+import type { CommandHints } from '../../messages/command-hints.js';
+import type { Config } from '../../account/settings/config.js';
+import { nameSetting } from '../../account/settings/sources.js';
 
 /** The cluster to place, and its settings. */
 export interface PlacementContext {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { commandHints } from '../../render/command-hints.js';
+import { commandHints } from '../../messages/command-hints.js';
 import { CommandFailed } from '@moult/service';
 import { selectHintOptions } from './hint-options.js';
 import { withNext } from '../../account/with-next.js';

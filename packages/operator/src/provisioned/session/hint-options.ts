@@ -1,7 +1,7 @@
-import type { Config } from '../../config/config.js';
-import { sources } from '../../config/sources.js';
-import type { HintOptions } from '../../render/command-hints.js';
-import { configFlags } from '../../config/flags.js';
+import type { Config } from '../../account/settings/config.js';
+import { sources } from '../../account/settings/sources.js';
+import type { HintOptions } from '../../messages/command-hints.js';
+import { configFlags } from '../../account/settings/flags.js';
 
 /** The settings that locate a cluster and give access to it. Its other settings are read from its state. */
 const locationKeys: readonly (keyof Config)[] = [

@@ -6,7 +6,8 @@ import {
   listZonesOffering,
 } from '@moult/aws/internal';
 import { CommandFailed } from '@moult/service';
-import { type CommandHints, nameSetting } from '../../render/command-hints.js';
+import type { CommandHints } from '../../messages/command-hints.js';
+import { nameSetting } from '../../account/settings/sources.js';
 
 /** EC2's description of an instance type. `unknown` if the lookup failed. */
 export interface InstanceTypeFacts {

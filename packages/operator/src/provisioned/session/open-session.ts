@@ -13,12 +13,12 @@ import type { Lifetime } from '@moult/cluster-stack/internal';
 import type { RunEvent } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { credentialsFailed } from '../../account/credentials-failed.js';
-import { clusterNameSchema } from '../../config/cluster-name.js';
-import { type Config, settingsProblems } from '../../config/config.js';
-import { childEnvironment } from '../../program/child-environment.js';
+import { clusterNameSchema } from '../../account/settings/cluster-name.js';
+import { type Config, settingsProblems } from '../../account/settings/config.js';
+import { childEnvironment } from '../../account/child-environment.js';
 import { createHolderName } from '../../account/stale-lease.js';
-import type { Interrupts } from '../../program/interrupts.js';
-import type { CommandHints } from '../../render/command-hints.js';
+import type { Interrupts } from '../../messages/interrupts.js';
+import type { CommandHints } from '../../messages/command-hints.js';
 import { type DesiredDeployment, requireProvisioning } from '../release/desired-deployment.js';
 import { type CloudAccess, commandVariables } from '../../account/cloud-access.js';
 import { type ClusterSession, clusterId, storesOf } from './cluster-session.js';
@@ -26,11 +26,11 @@ import { createInstanceTypeLookup } from './instance-type.js';
 import { readLifetime } from './lifetime.js';
 import { loginFor } from '../../account/login.js';
 import { chooseStateBucket, requireBucket } from '../../account/state-bucket.js';
-import { memoize } from '../../program/memoize.js';
+import { memoize } from '../../account/memoize.js';
 import { refuseOtherService } from './cluster-owner.js';
 import { SshPools } from '../engine/open-cluster.js';
 import { listCredentialFolders, keepOutOfGit } from '../../rollout/local-files.js';
-import type { Frontend } from '../../program/frontend.js';
+import type { Frontend } from '../../messages/frontend.js';
 
 /** The options for opening a session. */
 export interface SessionOptions {
@@ -46,8 +46,8 @@ export interface SessionOptions {
   readonly auth?: SshAuth;
   readonly say: (line: string) => void;
   readonly onEvent?: (event: RunEvent) => void;
-  /** The caller of the command. Default: this process. */
-  readonly frontend?: Frontend;
+  /** The caller of the command. */
+  readonly frontend: Frontend;
   readonly interrupts: Interrupts;
   readonly hints: CommandHints;
   /** The root of Moult's local files. Default: `.moult` in the working folder. */
@@ -125,7 +125,7 @@ async function openLocalFolder(parts: SessionOptions): Promise<string> {
   const home = resolve(parts.home ?? '.moult');
   const folder = resolve(home, environment, cluster);
   await keepOutOfGit(parts.say, home, folder);
-  const parent = parts.frontend?.folder ?? process.cwd();
+  const parent = parts.frontend.folder;
   for (const credentials of await listCredentialFolders(parent, `${environment}-${cluster}-`))
     await keepOutOfGit(parts.say, credentials);
   return folder;

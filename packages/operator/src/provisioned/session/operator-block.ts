@@ -1,6 +1,6 @@
 import ipaddr from 'ipaddr.js';
 import { CommandFailed } from '@moult/service';
-import type { Config } from '../../config/config.js';
+import type { Config } from '../../account/settings/config.js';
 import type { CloudAccess } from '../../account/cloud-access.js';
 
 /**

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Config } from '../../config/config.js';
+import type { Config } from '../../account/settings/config.js';
 import { description } from '../../testing/test-session.js';
 import { nameRefusals, namesOf, networkOf, networkPairs, networkRefusals } from './resolve-network.js';
 

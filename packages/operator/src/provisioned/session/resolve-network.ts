@@ -1,6 +1,6 @@
 import type { ClusterDescription, ClusterNames, ExistingNetwork } from '@moult/cluster-stack/internal';
-import type { Config } from '../../config/config.js';
-import { sources } from '../../config/sources.js';
+import type { Config } from '../../account/settings/config.js';
+import { sources } from '../../account/settings/sources.js';
 
 type CurrentCluster = Pick<
   ClusterDescription,

@@ -1,6 +1,6 @@
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { expect, test } from 'vitest';
-import type { Config } from '../../config/config.js';
+import type { Config } from '../../account/settings/config.js';
 import { followsOperator, isClosedTo, resolveSettings, type ExistingCluster } from './resolve-settings.js';
 
 const config: Config = {

@@ -1,10 +1,10 @@
 import type { ClientPort, ClusterClients, ClusterDescription } from '@moult/cluster-stack/internal';
 import ipaddr from 'ipaddr.js';
-import type { Config } from '../../config/config.js';
-import { sources, nameFlagAndVariable } from '../../config/sources.js';
+import type { Config } from '../../account/settings/config.js';
+import { sources, nameFlagAndVariable } from '../../account/settings/sources.js';
 import { clientRefusals, clientsOf, clientsText } from './resolve-clients.js';
 import { nameRefusals, networkPairs, networkRefusals } from './resolve-network.js';
-import type { CommandHints } from '../../render/command-hints.js';
+import type { CommandHints } from '../../messages/command-hints.js';
 
 /** The default settings of a new cluster. */
 export const defaults: Pick<ResolvedSettings, 'nodes' | 'instanceType' | 'strategy' | 'dataVolumeGiB'> = {

@@ -5,7 +5,7 @@ import { tryParseRecord } from '@moult/aws/internal';
 import { clusterDescriptionSchema } from '@moult/cluster-stack';
 import { type ClusterDescription, listStayingNodes, parseNodeNumber } from '@moult/cluster-stack/internal';
 import { z } from 'zod';
-import { type TerraformState, terraformStateSchema } from './terraform-state-schema.js';
+import { type TerraformState, terraformStateSchema } from '../../state/terraform-state-schema.js';
 import { readObject } from '../../account/read-object.js';
 
 /** A cluster's Terraform state, read from S3 without starting Terraform. */

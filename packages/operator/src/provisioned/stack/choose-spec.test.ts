@@ -1,7 +1,7 @@
 import type { ClusterDescription, ClusterSpec } from '@moult/cluster-stack/internal';
 import { expect, test } from 'vitest';
 import { requireEnoughConnections } from '../../account/connection-limit.js';
-import type { Config } from '../../config/config.js';
+import type { Config } from '../../account/settings/config.js';
 import { account, testSession, description } from '../../testing/test-session.js';
 import { chooseSpec, isLockedOut } from './choose-spec.js';
 

@@ -4,10 +4,10 @@ import { type ClusterDescription, type ClusterSpec, clusterSpecSchema } from '@m
 import type { StrategyName } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { requireEnoughConnections } from '../../account/connection-limit.js';
-import type { Config } from '../../config/config.js';
-import { sources, nameFlagAndVariable } from '../../config/sources.js';
+import type { Config } from '../../account/settings/config.js';
+import { sources, nameFlagAndVariable } from '../../account/settings/sources.js';
 import { addArchive, listAwsCalls } from './archive.js';
-import { readSecretsNote, userDataOf } from '../../operations/secrets-note.js';
+import { readSecretsNote, userDataOf } from '../../state/secrets-note.js';
 import { chooseImage, type ChosenImage, secondaryBlockCautions } from '../session/choose-image.js';
 import { choosePlacement, type KnownPlacement } from '../session/choose-placement.js';
 import { type ClusterSession, clusterId, recordsOf } from '../session/cluster-session.js';

@@ -3,7 +3,7 @@ import { consul } from '@moult/consul-probe/service';
 import { createStoredAuthority } from '@moult/member-probe/internal/certificates';
 import { account, testSession } from '../../testing/test-session.js';
 import { expiryLines, membersLines } from './cluster-cautions.js';
-import { writeSecretsNote } from '../../operations/secrets-note.js';
+import { writeSecretsNote } from '../../state/secrets-note.js';
 import { recordsOf } from '../session/cluster-session.js';
 import { readCautions } from '../rollout/finish-creation.js';
 import { assignCommand } from '../session/admit-session.js';

@@ -1,9 +1,9 @@
 import type { AccessGrant, ServiceDefinition } from '@moult/service';
 import { openAllowedOperatorSecrets } from '../session/cluster-secrets.js';
 import { isRotatingPasswords } from '../session/next-passwords.js';
-import { renewalCautions, readSecretsNote } from '../../operations/secrets-note.js';
+import { renewalCautions, readSecretsNote } from '../../state/secrets-note.js';
 import type { ClusterStores, SecretStores } from '../session/cluster-stores.js';
-import type { CommandHints } from '../../render/command-hints.js';
+import type { CommandHints } from '../../messages/command-hints.js';
 
 /** Days of warning before an application's access expires: enough to deploy a new certificate. */
 const mentionedDays = 14;

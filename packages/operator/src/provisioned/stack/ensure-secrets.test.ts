@@ -5,7 +5,7 @@ import { type ClusterSession, recordsOf } from '../session/cluster-session.js';
 import { account, testSession, description, instances } from '../../testing/test-session.js';
 import { requireProvisioning } from '../release/desired-deployment.js';
 import { ensureSecrets, restoreSecrets } from './ensure-secrets.js';
-import { writeSecretsNote } from '../../operations/secrets-note.js';
+import { writeSecretsNote } from '../../state/secrets-note.js';
 
 /** A session without parameters, optionally denied the operator-only ones, and a log of the calls to the service. */
 function sessionWith({

@@ -5,7 +5,7 @@ import { CommandFailed, type SecretStore } from '@moult/service';
 import { type ClusterSession, storesOf, secretsOf } from '../session/cluster-session.js';
 import { ensureArchiveKey } from './archive.js';
 import { openAllowedOperatorSecrets } from '../session/cluster-secrets.js';
-import { isSettled, readSecretsNote } from '../../operations/secrets-note.js';
+import { isSettled, readSecretsNote } from '../../state/secrets-note.js';
 import type { RepairAdvice } from '../../rollout/managed-cluster.js';
 import { withClusterLease } from './with-cluster-lease.js';
 import { requireProvisioning } from '../release/desired-deployment.js';

@@ -3,7 +3,7 @@ import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { CommandFailed } from '@moult/service';
 import type { EC2Client } from '@aws-sdk/client-ec2';
 import { describeTakenAddresses } from '../session/find-network.js';
-import type { CommandHints } from '../../render/command-hints.js';
+import type { CommandHints } from '../../messages/command-hints.js';
 
 /**
  * In an existing VPC, assigns the service addresses of nodes without an instance to a placeholder network interface, so that nothing else

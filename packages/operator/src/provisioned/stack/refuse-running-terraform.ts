@@ -1,7 +1,7 @@
 import { CommandFailed } from '@moult/service';
 import { stateOfOwner, readOwner } from './terraform-owner.js';
-import type { RunRecords } from '../../operations/current-run.js';
-import type { CommandHints } from '../../render/command-hints.js';
+import type { RunRecords } from '../../state/current-run.js';
+import type { CommandHints } from '../../messages/command-hints.js';
 
 /**
  * Refuses while another Terraform process is running, even if its runner has exited and its lease has expired.

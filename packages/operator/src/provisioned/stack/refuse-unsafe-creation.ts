@@ -1,13 +1,13 @@
 import { listClusterInstances } from '@moult/aws/internal';
 import { type ClusterDescription, planAddresses } from '@moult/cluster-stack/internal';
 import { CommandFailed } from '@moult/service';
-import { nameSetting } from '../../render/command-hints.js';
 import { keepsData } from '../../rollout/backup-choice.js';
 import { mayHoldVersion, refuseDamagingVersion } from '../../rollout/damaging-version.js';
 import type { ChosenImage } from '../session/choose-image.js';
 import { clusterId, type ClusterSession, isProductionSession } from '../session/cluster-session.js';
 import type { ChosenSpec } from './choose-spec.js';
 import { readVolumeVersions } from './initialised-volumes.js';
+import { nameSetting } from '../../account/settings/sources.js';
 
 /** What exists of a cluster before Terraform is applied. */
 interface Existing {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { PutObjectCommand } from '@aws-sdk/client-s3';
 import { expect, test } from 'vitest';
 import { account, testSession } from '../../testing/test-session.js';
-import { readSecretsNote } from '../../operations/secrets-note.js';
+import { readSecretsNote } from '../../state/secrets-note.js';
 import { recordsOf } from '../session/cluster-session.js';
 
 const released = join(import.meta.dirname, '../../../../../tools/testdata/released/8a8bce09/secrets.json');

@@ -9,7 +9,7 @@ import {
   renewalCautions,
   userDataOf,
   writeSecretsNote,
-} from '../../operations/secrets-note.js';
+} from '../../state/secrets-note.js';
 import { recordsOf } from '../session/cluster-session.js';
 
 const stage = { edition: 2, stage: 'both-trusted', writing: null };

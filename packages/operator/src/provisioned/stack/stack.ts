@@ -8,7 +8,7 @@ import { lockedSentence, lockHolderIn } from '../terraform/state-locked.js';
 import { type SavedPlan, Terraform } from '../terraform/terraform.js';
 import { LockRecord } from './lock-record.js';
 import { Progress } from './progress.js';
-import type { RunRecords } from '../../operations/current-run.js';
+import type { RunRecords } from '../../state/current-run.js';
 import type { Runner } from '../../rollout/managed-cluster.js';
 import { type CloudAccess, commandVariables } from '../../account/cloud-access.js';
 import type { DesiredDeployment } from '../release/desired-deployment.js';

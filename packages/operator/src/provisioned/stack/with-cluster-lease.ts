@@ -6,7 +6,7 @@ import {
   recordsOf,
   stateLocation,
 } from '../session/cluster-session.js';
-import { withOperation } from '../../operations/with-operation.js';
+import { withOperation } from '../../state/with-operation.js';
 import { SshPools } from '../engine/open-cluster.js';
 import { assignCommand } from '../session/admit-session.js';
 import type { Workspace } from './stack.js';

@@ -1,4 +1,4 @@
-import { childEnvironment } from '../../program/child-environment.js';
+import { childEnvironment } from '../../account/child-environment.js';
 import type { TerraformSettings } from './settings.js';
 
 /** The environment variables of Terraform and its providers. */

@@ -1,4 +1,4 @@
-import { shellWord } from '../../render/shell-word.js';
+import { shellWord } from '../../messages/shell-word.js';
 import { lockedBy, type LockHolder, lockHolder } from './explain.js';
 import { TerraformFailed } from './terraform.js';
 

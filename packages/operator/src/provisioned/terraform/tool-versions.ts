@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import type { Environment } from '@moult/report/internal';
 import { z } from 'zod';
 import { commandVariables } from '../../account/cloud-access.js';
-import { childEnvironment } from '../../program/child-environment.js';
+import { childEnvironment } from '../../account/child-environment.js';
 import { findTerraform } from './find-terraform.js';
 
 /** The programs that worked on a cluster, with their versions: Node.js, Terraform, and the providers Terraform used there. */

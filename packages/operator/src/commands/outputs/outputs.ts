@@ -1,0 +1,29 @@
+import { CommandFailed } from '@moult/service';
+import {
+  clusterLabel,
+  secretsOf,
+  readCurrentStackState,
+  type ClusterSession,
+} from '../../provisioned/session/cluster-session.js';
+import { type Outputs, outputLines, readOutputs } from '../../provisioned/rollout/outputs.js';
+import { readPublishedStack } from '../../provisioned/rollout/published-nodes.js';
+
+/** Prints the cluster's outputs for other stacks and applications. Changes nothing. */
+export async function printOutputs(session: ClusterSession): Promise<Outputs> {
+  const description = (await readCurrentStackState(session))?.description ?? null;
+  if (description === null) {
+    throw CommandFailed.of(
+      'no-cluster',
+      1,
+      `There is no cluster in ${clusterLabel(session.config)}.`,
+      session.hints.other('create'),
+    );
+  }
+  const found = await readOutputs(
+    secretsOf(session).nodes,
+    await readPublishedStack(session, description),
+    session.release.service,
+  );
+  for (const line of outputLines(found, session.hints)) session.say(line);
+  return found;
+}

@@ -1,0 +1,77 @@
+import { expect, test } from 'vitest';
+import type { SessionOptions } from '../../provisioned/session/open-session.js';
+import { buildProvisionedPolicy } from './provisioned-policy.js';
+
+/** Runs the command without AWS credentials, and returns the policy and the messages. */
+async function printed(
+  account?: string,
+  { part, config }: { part?: number; config?: object } = {},
+): Promise<{ resources: readonly string[]; said: readonly string[] }> {
+  const said: string[] = [];
+  const credentials = (): Promise<never> => Promise.reject(new Error('there are none'));
+  const parts = {
+    config: { environment: 'prod', region: 'eu-central-1', keyPair: 'operator', cloud: 'aws', ...config },
+    release: { service: { name: 'consul' }, image: { name: 'consul', version: 'v2' } },
+    cloud: { kind: 'aws', client: { region: 'eu-central-1', credentials }, env: {}, backend: [] },
+    say: (line: string) => void said.push(line),
+  } as unknown as SessionOptions;
+  const { Statement } = await buildProvisionedPolicy(parts, { part, account });
+  return {
+    resources: Statement.flatMap(({ Resource }) => Resource),
+    said,
+  };
+}
+
+test('a policy for a given account needs no credentials, and prints no notice', async () => {
+  const { resources, said } = await printed('123456789012');
+  expect(resources).toContain('arn:aws:iam::123456789012:role/moult/prod/consul/*');
+  expect(resources).toContain('arn:aws:s3:::moult-state-123456789012-eu-central-1/terraform/prod/consul');
+  expect(said).toEqual([]);
+});
+
+test('without credentials, the policy has a wildcard account, and a notice says so', async () => {
+  const { resources, said } = await printed();
+  expect(resources).toContain('arn:aws:iam::*:role/moult/prod/consul/*');
+  expect(said.join()).toContain('Set it with --account');
+});
+
+test('an invalid account ID is refused', async () => {
+  await expect(printed('prod')).rejects.toThrow('--account: prod is not an AWS account ID');
+});
+
+test('a policy that is too large for IAM is printed in parts only', async () => {
+  const account = '123456789012';
+  const config = {
+    environment: 'e'.repeat(24),
+    keyPair: 'k'.repeat(255),
+    stateBucket: 's'.repeat(63),
+    region: 'us-gov-west-1',
+  };
+  await expect(printed(account, { config })).rejects.toThrow(
+    'Run this command with --part 1, then with --part 2, and attach all 2 policies.',
+  );
+  const first = await printed(account, { config, part: 1 });
+  const second = await printed(account, { config, part: 2 });
+  expect(first.resources[0]).toBe('*');
+  expect(second.resources.at(-1)).toContain('consul-outputs');
+  await expect(printed(account, { config, part: 3 })).rejects.toThrow('no part 3. Use --part 1 or --part 2.');
+});
+
+test('a policy that fits is its own first part', async () => {
+  expect(await printed('123456789012', { part: 1 })).toEqual(await printed('123456789012'));
+});
+
+test('the policy of a named cluster names no resource of the default cluster', async () => {
+  const { resources } = await printed('123456789012', { config: { cluster: 'orders' } });
+  expect(resources).toContain('arn:aws:iam::123456789012:role/moult/prod/orders/*');
+  expect(resources.filter((one) => one.includes('consul'))).toEqual([]);
+});
+
+test('a policy allows the tunnel through its Instance Connect Endpoint, and none with a bastion', async () => {
+  const tunnels = async (via: string) =>
+    (await printed('123456789012', { config: { via } })).resources.filter((one) => one.includes('connect'));
+  expect(await tunnels('eice-0a')).toEqual([
+    'arn:aws:ec2:eu-central-1:123456789012:instance-connect-endpoint/eice-0a',
+  ]);
+  expect(await tunnels('ops@bastion')).toEqual([]);
+});

@@ -1,0 +1,31 @@
+import type { RunPurpose } from '@moult/aws/internal';
+import { observeCurrentRun, runUnderWay } from '../../state/current-run.js';
+import { purposeByIntent } from '../../state/unfinished.js';
+import { control } from './control-provisioned.js';
+import { type ClusterSession, recordsOf } from '../../provisioned/session/cluster-session.js';
+import type { ControlRequest } from '../../rollout/control-run.js';
+import { recordSize } from '../apply/record-deployment.js';
+import { applyClusterSettings, controlSettings, type Disruption } from '../apply/settings-change.js';
+
+/** How a resumed run is followed by the cluster settings, as the command that began it would have done. Null if it is not. */
+const settingsAfter: Readonly<Record<RunPurpose, Disruption | null>> = {
+  creation: 'exempt',
+  rollback: 'exempt',
+  upgrade: 'planned',
+  repair: null,
+  resize: null,
+  rotation: null,
+};
+
+/** Pauses, resumes or aborts the unfinished run, or else the unfinished change of cluster settings. `format` names volumes that never held data. */
+export async function controlDefined(
+  session: ClusterSession,
+  request: ControlRequest,
+  format?: readonly string[],
+): Promise<void> {
+  if (await controlSettings(session, request)) return;
+  const run = runUnderWay(await observeCurrentRun(recordsOf(session)));
+  await control(session, request, { format, onResized: recordSize });
+  const disruption = run === null ? null : settingsAfter[run.purpose ?? purposeByIntent[run.intent]];
+  if (request.kind === 'resume' && disruption !== null) await applyClusterSettings(session, disruption);
+}

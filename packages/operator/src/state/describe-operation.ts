@@ -1,0 +1,122 @@
+import type { RestoreEntry, RunRecord } from '@moult/aws/internal';
+import { describeIntent } from '@moult/report/internal';
+import { CommandFailed, type Reason } from '@moult/service';
+import type { CommandHints } from '../messages/command-hints.js';
+import { describeUnfinished } from './finalization-record.js';
+import { chooseStep, formatStep } from './next-step.js';
+import {
+  type Operation,
+  type OperationOf,
+  type OperationRequest,
+  runOf,
+  applyByKind,
+  type ByKind,
+  type UnfinishedRun,
+} from './operation.js';
+
+/** The name of a run's operation, such as `upgrade`. */
+export function nameRun({ intent, purpose }: Pick<RunRecord, 'intent' | 'purpose'>): string {
+  return purpose === 'rotation' ? purpose : describeIntent(intent);
+}
+
+/** A run as the subject of a sentence. */
+export function describeRun(record: RunRecord): string {
+  return `${nameRun(record)} to ${record.release}, begun ${record.since},`;
+}
+
+const descriptions: ByKind<string> = {
+  creation: describePlainRun,
+  repair: describePlainRun,
+  upgrade: describePlainRun,
+  rollback: describePlainRun,
+  resize: describeResize,
+  rotation: ({ says }) => `The rotation of certificates and keys is not finished: ${says}.`,
+  restore: ({ entry }) => describeRestore(entry),
+  finalization: ({ entry }) =>
+    `The ${describeUnfinished(entry)}. The cluster must stay on ${entry.serviceVersion} until it is finished.`,
+  passwords: () =>
+    'Finish the rotation of passwords first. If a broken member prevents that, stop its instance.',
+  'expired-certificates': () => 'Not every member has loaded the certificates that replace the expired ones.',
+  settings: describeSettings,
+  'resize-cleanup': () => 'An aborted resize has skipped its cleanup, which the next apply runs.',
+};
+
+/** Describes an unfinished operation in whole sentences. Pure. */
+export function describeOperation(operation: Operation): string {
+  return applyByKind(descriptions, operation);
+}
+
+function describePlainRun({ run: { record, phase } }: { readonly run: UnfinishedRun }): string {
+  return `${describeRun(record)} is ${phase === 'paused' || phase === 'halted' ? phase : 'under way'}.`;
+}
+
+function describeResize({ sizes }: OperationOf<'resize'>): string {
+  const subject =
+    sizes === null ? 'A resize' : `The resize from ${String(sizes.from)} to ${String(sizes.to)} nodes`;
+  return `${subject} is unfinished. Finish it with apply and the same definition, or end it with abort.`;
+}
+
+function describeRestore({ backup, recovery, stage, at, by }: RestoreEntry): string {
+  const subject = recovery === undefined ? `restore of backup ${backup.id}` : 'recovery from a survivor';
+  if (stage !== 'abandoned')
+    return `The ${subject} is unfinished: ${by} began its stage "${stage}" at ${at}. Finish it, or abandon it with restore --abandon.`;
+  const kept =
+    recovery?.source === undefined
+      ? ''
+      : ` The survivor's data is in ${recovery.source.snapshot}, which restore --from-survivor loads.`;
+  return `The ${subject} was abandoned while it loaded, so the members hold different data.${kept} Decide which source to restore.`;
+}
+
+function describeSettings({ change: { begun, phase, because, restarted } }: OperationOf<'settings'>): string {
+  const state = {
+    running: 'unfinished',
+    paused: `paused: ${because}`,
+    halted: `halted: ${because.replace(/\.$/, '')}. Correct clusterSettings and apply them, or abort the change`,
+    aborting: `being aborted: ${because}`,
+  }[phase];
+  return `The change of cluster settings, begun ${begun.at} by ${begun.by}, is ${state}. Restarted: ${[...new Set(restarted)].join(', ') || 'no member'}.`;
+}
+
+const reasons: Readonly<Record<Operation['kind'], Reason>> = {
+  creation: 'under-way',
+  repair: 'under-way',
+  upgrade: 'under-way',
+  rollback: 'under-way',
+  resize: 'resize-unfinished',
+  rotation: 'renewal-under-way',
+  restore: 'restore-unfinished',
+  finalization: 'finalization-unfinished',
+  passwords: 'renewal-under-way',
+  'expired-certificates': 'certificates-expired',
+  settings: 'under-way',
+  'resize-cleanup': 'resize-unfinished',
+};
+
+/** The refusal of a command because of an unfinished operation. `all` are all unfinished operations. Pure. */
+export function createRefusal(
+  operation: Operation,
+  { request, hints }: { readonly request: OperationRequest; readonly hints: CommandHints },
+  all: readonly Operation[] = [operation],
+): CommandFailed {
+  const reason = reasons[operation.kind];
+  // Scripts rely on `under-way` for the run of a rotation, and for a resize during any rotation.
+  const isUnderWay =
+    reason === 'renewal-under-way' && (runOf(operation) !== null || request.command === 'resize');
+  const next = formatStep(chooseStep(operation, request, all), hints);
+  const because = [describeOperation(operation), ...explainRefusal(operation, request)].join(' ');
+  return CommandFailed.of(isUnderWay ? ['under-way', reason] : reason, 4, because, next);
+}
+
+function explainRefusal(
+  operation: Operation,
+  { command, hasOtherDefinition }: OperationRequest,
+): readonly string[] {
+  const run = runOf(operation);
+  if (run === null || operation.kind === 'resize') return [];
+  if (hasOtherDefinition === true)
+    return ['It applies another definition: finish or abort it before you change the cluster again.'];
+  if (command === 'rollback' && operation.kind === 'rotation')
+    return ['A rollback would undo the previous upgrade instead.'];
+  if (command === 'backup' && run.isConverting) return ['It is converting the data.'];
+  return run.phase === 'paused' || run.phase === 'halted' ? ['Resume it, or abort it first.'] : [];
+}

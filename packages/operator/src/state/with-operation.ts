@@ -1,0 +1,112 @@
+import { type CurrentRun, S3CurrentRun } from '@moult/aws/internal';
+import type { Lease } from '@moult/rolling-upgrade/internal';
+import { type HeldLease, withLease } from '../account/held-lease.js';
+import type { Interrupts } from '../messages/interrupts.js';
+import { runnerClock } from '../account/runner-clock.js';
+import type { CommandHints } from '../messages/command-hints.js';
+import { findBlocker, judgeCommand, listRelevantKinds } from './admit.js';
+import type { RunRecords, ObservedRun } from './current-run.js';
+import { createRefusal } from './describe-operation.js';
+import { type LeaseName, openLease } from './lease.js';
+import type { Operation, OperationRequest } from './operation.js';
+import { type OperationSources, type ReadOptions, readUnfinished } from './unfinished.js';
+
+/** One command on one cluster. */
+export interface OperationScope extends OperationSources {
+  readonly request: OperationRequest;
+  readonly hints: CommandHints;
+}
+
+/** The unfinished operations that can affect an admitted command. */
+export interface Admission {
+  readonly unfinished: readonly Operation[];
+  /** Those that the command continues. */
+  readonly resumed: readonly Operation[];
+}
+
+/**
+ * Consults the admission table. It needs no lease, so its answer may be outdated after a prompt.
+ * @throws {CommandFailed} (4) if an unfinished operation refuses the command.
+ */
+export async function admitCommand(scope: OperationScope, options: ReadOptions = {}): Promise<Admission> {
+  const { request } = scope;
+  const unfinished = await readUnfinished(scope, { kinds: listRelevantKinds(request.command), ...options });
+  const blocker = findBlocker(request, unfinished);
+  // The advice must suit every unfinished operation, also those that do not affect this command.
+  if (blocker !== undefined)
+    throw createRefusal(blocker, scope, await readUnfinished(scope).catch(() => unfinished));
+  return {
+    unfinished,
+    resumed: unfinished.filter((one) => judgeCommand(request, one, unfinished) === 'resumes'),
+  };
+}
+
+/** The process that takes a lease. */
+export interface LeaseRequest {
+  readonly holder: string;
+  readonly say: (line: string) => void;
+  readonly interrupts: Pick<Interrupts, 'first'>;
+  /** Default: the lease that every change requires. */
+  readonly lease?: LeaseName;
+}
+
+/**
+ * Runs work outside the engine under the cluster's lease. Safety rule: the command is admitted again first, because an operation may have
+ * begun since its start, for example while its prompt was open.
+ * @throws {CommandFailed} (3) if another process holds the lease or takes it over; (4) if the command is refused.
+ */
+export function withOperation<Value>(
+  scope: OperationScope,
+  { holder, say, interrupts, lease }: LeaseRequest,
+  work: (held: HeldLease) => Promise<Value>,
+): Promise<Value> {
+  const clock = runnerClock();
+  const now = (): number => clock.now();
+  const { again } = scope.hints;
+  const title = lease === 'backup-lease.json' ? 'backup lease' : undefined;
+  const who = {
+    holder,
+    title,
+    say,
+    signal: interrupts.first,
+    again,
+    statusCommand: scope.hints.other('status'),
+    now,
+  };
+  return withLease(openLease(scope.records, now, lease), who, async (held) => {
+    await admitCommand(scope, { isLeased: true });
+    return work(held);
+  });
+}
+
+/** Wraps the engine's lease, so that a run too is admitted again once it holds the lease. A new run passes the last run that its plan saw, because its first write detects any later one. */
+export function guardLease(scope: OperationScope, lease: Lease, last?: ObservedRun): Lease {
+  return {
+    acquire: async (holder, ms) => {
+      const answer = await lease.acquire(holder, ms);
+      if (answer.kind === 'taken') return answer;
+      await admitCommand(scope, { isLeased: true, ...(last && { last }) }).catch(async (error: unknown) => {
+        await lease.release(answer.held).catch(() => undefined);
+        throw error;
+      });
+      return answer;
+    },
+    renew: (held, ms) => lease.renew(held, ms),
+    check: (held) => lease.check(held),
+    release: (held) => lease.release(held),
+  };
+}
+
+/**
+ * Invalidates every run that was planned before now. Safety rule: an operation that changes the data calls it under the lease, after it has
+ * recorded itself, because it may have finished again by the time that such a run takes the lease. `mark` must be unique. Returns `taken`
+ * if the pointer has changed since `after` was read.
+ */
+export async function fenceRuns(
+  { s3, place }: RunRecords,
+  mark: string,
+  after?: CurrentRun,
+): Promise<'fenced' | 'taken'> {
+  const pointer = new S3CurrentRun(s3, place);
+  return pointer.fence(after ?? (await pointer.read()), mark);
+}

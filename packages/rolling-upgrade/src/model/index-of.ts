@@ -28,7 +28,7 @@ export function groupByNode<Row extends { readonly node: string }>(
   rows: readonly Row[],
 ): ReadonlyMap<string, readonly Row[]> {
   const known = groups.get(rows);
-  if (known !== undefined) return known;
+  if (known !== undefined) return known as Map<string, Row[]>;
   const built = Map.groupBy(rows, (row) => row.node);
   groups.set(rows, built);
   return built;

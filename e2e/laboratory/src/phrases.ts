@@ -16,7 +16,7 @@ export const phraseSources = {
   haltEvidence: ['seen:', 'packages/operator/src/messages/describe-run-end.ts'],
   planReused: ['using the plan that was shown', 'packages/operator/src/provisioned/stack/stack.ts'],
   nothingToDo: ['nothing to do:', 'packages/operator/src/rollout/upgrade.ts'],
-  nothingToDestroy: ['nothing to destroy:', 'packages/operator/src/commands/destroy/destroy.ts'],
+  nothingToDestroy: ['nothing to destroy:', 'packages/operator/src/commands/destroy/run.ts'],
   noTerraformChanges: ['nothing to change', 'packages/operator/src/provisioned/stack/change-lines.ts'],
   terraformAdds: ['to add', 'packages/operator/src/provisioned/stack/change-lines.ts'],
   terraformProgress: ['resources done', 'packages/operator/src/provisioned/stack/progress.ts'],
@@ -36,10 +36,7 @@ export const phraseSources = {
     'a value was written and read on every member',
     'packages/operator/src/provisioned/rollout/finish-creation.ts',
   ],
-  valuesKept: [
-    'values were verified on every member',
-    'packages/operator/src/commands/test-upgrade/test-upgrade.ts',
-  ],
+  valuesKept: ['values were verified on every member', 'packages/operator/src/commands/test-upgrade/run.ts'],
   settingChanged: ['from now on', 'packages/operator/src/provisioned/session/resolve-settings.ts'],
   orderUnknown: [
     'the order of nodes is known once Terraform has opened SSH to this machine',
@@ -54,7 +51,7 @@ export const phraseSources = {
   resuming: ['resuming', 'packages/operator/src/rollout/run-rollout.ts'],
   writesMeanwhile: ['writes during the run:', 'packages/operator/src/rollout/writes-line.ts'],
   instanceTerminated: ['is terminated', 'packages/operator/src/commands/destroy/terminate-instances.ts'],
-  removalCommand: ['to remove it:', 'packages/operator/src/commands/test-create/test-create.ts'],
+  removalCommand: ['to remove it:', 'packages/operator/src/commands/test-create/run.ts'],
   noLeftovers: ['no resources of', 'packages/operator/src/commands/rehearse/throwaway.ts'],
   settingLost: ['is replaced,', 'packages/rolling-upgrade/src/plan/warnings.ts'],
   oldRootVolume: ['Its old root volume', 'packages/rolling-upgrade/src/decide/what-is-safe.ts'],
@@ -72,7 +69,7 @@ export const phraseSources = {
   ],
   renewalDone: [
     'every node has loaded the stored secrets',
-    'packages/operator/src/commands/renew-certificates/renew-certificates.ts',
+    'packages/operator/src/commands/renew-certificates/run.ts',
   ],
   bothGossipKeys: [
     'every running agent accepts the old and the new gossip key',

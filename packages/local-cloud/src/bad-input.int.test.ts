@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { assert, asyncProperty, constantFrom, dictionary, string, type Arbitrary } from 'fast-check';
+import { assert, property, constantFrom, dictionary, string, type Arbitrary } from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ownedActions } from './actions/index.js';
 import { LocalCloud } from './cloud.js';
@@ -234,7 +234,7 @@ test(
       }).map((wrong) => ({ action, parameters: { ...whole[action], ...wrong } })),
     );
     await assert(
-      asyncProperty(spoilt, async ({ action, parameters }) => {
+      property(spoilt, async ({ action, parameters }) => {
         const named = Object.entries(parameters).map(([name, value]) => [name, context.get(value) ?? value]);
         const { status, code } = await call(action, Object.fromEntries(named) as Record<string, string>);
         expect(status, `${action} ${JSON.stringify(parameters).slice(0, 400)} -> ${code}`).toBeLessThan(500);
@@ -252,7 +252,7 @@ test(
   async () => {
     const requests = dictionary(names, constantOr(values), { maxKeys: 6, noNullPrototype: true });
     await assert(
-      asyncProperty(constantFrom(...actions), requests, async (action, parameters) => {
+      property(constantFrom(...actions), requests, async (action, parameters) => {
         const { status, code } = await call(action, parameters);
         expect(status, `${action} ${JSON.stringify(parameters).slice(0, 300)} -> ${code}`).toBeLessThan(500);
         expect(status === 200 || code !== '').toBe(true);

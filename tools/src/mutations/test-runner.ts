@@ -26,7 +26,6 @@ export class TestRunner implements AsyncDisposable {
   static async start(root: string): Promise<TestRunner> {
     const resolve = { conditions: ['@moult/source'] };
     const vitest = await createVitest(
-      'test',
       {
         root,
         config: false,

@@ -40,7 +40,7 @@ async function runFiles(root: string, files: string[]): Promise<Run> {
     if (/^(AWS_|MOULT_|TF_|UPDATE_|SEED$)|_PROXY$/i.test(name)) Reflect.deleteProperty(process.env, name);
   }
   const json = join(root, unitOutput, `${process.pid}.json`);
-  const vitest = await startVitest('test', files, {
+  const vitest = await startVitest(files, {
     config: join(root, 'tools/vitest.unit.mts'),
     env: { MOULT_SWEEPS: 'sample', AWS_CONFIG_FILE: devNull, AWS_SHARED_CREDENTIALS_FILE: devNull },
     reporters: ['default', 'json'],

@@ -14,21 +14,21 @@ const sources = /^packages\/(cli|moult|operator)\/src\/.*\.ts$/;
 const tests = /\.test\.ts$|\/testing\//;
 
 const confined: readonly Confined[] = [
-  { pattern: /\brefuseDuring\w*/g, instead: 'add a cell to the table in operations/admit.ts' },
+  { pattern: /\brefuseDuring\w*/g, instead: 'add a cell to the table in state/admit.ts' },
   {
     pattern: /\bwithLease\b/g,
-    except: /\/(account\/held-lease|operations\/with-operation)\.ts$/,
+    except: /\/(account\/held-lease|state\/with-operation)\.ts$/,
     instead: 'use withOperation, which admits the command under the lease',
   },
-  { pattern: /\bnew S3Lease\b/g, except: /\/operations\/lease\.ts$/, instead: 'use openLease' },
+  { pattern: /\bnew S3Lease\b/g, except: /\/state\/lease\.ts$/, instead: 'use openLease' },
   {
     pattern: /'[\w-]+(\.json|\/)'/g,
     only: /\/remove-environment\.ts$/,
-    instead: 'list the record in operations/records.ts',
+    instead: 'list the record in state/records.ts',
   },
   {
     pattern: /\b(parseReasons|sayReasons)\(|`next: \$/g,
-    except: /\/program\/outcome\.ts$/,
+    except: /\/messages\/outcome\.ts$/,
     instead: 'pass reasons and next steps as values, with reportOutcome',
   },
   {

@@ -197,12 +197,12 @@ describe('manifests', () => {
 
 test.each([
   ['await refuseDuringBackup(session);', 'backup/backup.ts', 'backup/backup.test.ts'],
-  ['return withLease(lease, who, work);', 'backup/backup.ts', 'operations/with-operation.ts'],
-  ['new S3Lease(s3, place, now)', 'backup/backup.ts', 'operations/lease.ts'],
-  ["const names = ['secrets.json'];", 'provisioned/commands/remove-environment.ts', 'operations/records.ts'],
-  ['parseReasons(text)', 'cluster/command.ts', 'program/outcome.ts'],
-  ['say(`next: ${again}`);', 'cluster/command.ts', 'program/outcome.ts'],
-  ['const lasting = new Set();', 'cluster/command.ts', 'testing/commands.ts'],
+  ['return withLease(lease, who, work);', 'backup/backup.ts', 'state/with-operation.ts'],
+  ['new S3Lease(s3, place, now)', 'backup/backup.ts', 'state/lease.ts'],
+  ["const names = ['secrets.json'];", 'commands/destroy/remove-environment.ts', 'state/records.ts'],
+  ['parseReasons(text)', 'commands/execute.ts', 'messages/outcome.ts'],
+  ['say(`next: ${again}`);', 'commands/execute.ts', 'messages/outcome.ts'],
+  ['const lasting = new Set();', 'commands/execute.ts', 'testing/commands.ts'],
 ])('a second mechanism is reported: %s', (text, refused, allowed) => {
   const files = [refused, allowed].map((name) => ({ path: `packages/operator/src/${name}`, text }));
   expect(oneMechanism(files).map(({ path }) => path)).toEqual([files[0]?.path]);

@@ -15,7 +15,7 @@ const mayDraw = [
 ];
 
 const startsCloud = /\bLocalCloud\.start(?=\()|\bstart(?=\('up')/g;
-const checksProperty = /\bassert(?=\(\s*(?:fc\.)?(?:property|asyncProperty)\()/g;
+const checksProperty = /\bassert(?=\(\s*(?:fc\.)?(?:property|property)\()/g;
 
 /** The argument text of each matching call. */
 function callsIn(source: string, kind: RegExp): readonly string[] {

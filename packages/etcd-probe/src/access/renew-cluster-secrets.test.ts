@@ -102,7 +102,7 @@ describe('a cluster with applications', () => {
     // The rotation still replaces the other CAs: the operator's, and the one that signs applications' certificates from now on.
     const keysIn = (text: string): readonly string[] =>
       certificatesIn(text).map((one) =>
-        new X509Certificate(one).publicKey.export({ type: 'spki', format: 'pem' }).toString(),
+        new X509Certificate(one).publicKey.export({ type: 'spki', format: 'pem' }),
       );
     const now = keysIn(valueOf(members, 'client-ca'));
     expect(now.filter((one) => keysIn(first).includes(one))).toHaveLength(1);

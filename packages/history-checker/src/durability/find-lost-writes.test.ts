@@ -113,9 +113,9 @@ describe('a final value', () => {
 });
 
 describe('a simulated execution', () => {
-  test('has no lost writes until one is removed from a member', () => {
+  test('has no lost writes until one is removed from a member', async () => {
     let taken = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(), (seed) => {
         const { history, final } = simulate({ seed, clients: 5, keys: 3, operations: 120 });
         const held = new Map([...final].map(([key, value]) => [key, { value }]));

@@ -14,8 +14,8 @@ function problems(...lines: string[]): string[] {
 }
 
 describe('a history file', () => {
-  test('round-trips arbitrary contents', () => {
-    fc.assert(
+  test('round-trips arbitrary contents', async () => {
+    await fc.assert(
       fc.property(fc.nat(), fc.string(), fc.option(fc.string()), (seed, key, value) => {
         const { history } = simulate({
           seed,

@@ -38,20 +38,23 @@ function toOperation({ kind, outcome, start, length, value, expected, returned }
 }
 
 describe('the search agrees with trying every order', () => {
-  test.each([4, 5, 6, 7])('for 1500 histories of up to %i operations whose values repeat', (maxLength) => {
-    const verdicts = { linearizable: 0, violation: 0, undecided: 0 };
-    fc.assert(
-      fc.property(fc.array(operation, { minLength: 1, maxLength }), (operations) => {
-        const { kind } = checkLinearizability({ initial: new Map(), operations });
-        verdicts[kind] += 1;
-        expect(kind).toBe(isLinearizableByBruteForce(operations, null) ? 'linearizable' : 'violation');
-      }),
-      { numRuns: 1500, seed: 1 },
-    );
-    // The comparison with the brute-force checker is only meaningful if many generated histories are linearizable and many are not.
-    expect(verdicts.linearizable).toBeGreaterThan(150);
-    expect(verdicts.violation).toBeGreaterThan(150);
-  });
+  test.each([4, 5, 6, 7])(
+    'for 1500 histories of up to %i operations whose values repeat',
+    async (maxLength) => {
+      const verdicts = { linearizable: 0, violation: 0, undecided: 0 };
+      await fc.assert(
+        fc.property(fc.array(operation, { minLength: 1, maxLength }), (operations) => {
+          const { kind } = checkLinearizability({ initial: new Map(), operations });
+          verdicts[kind] += 1;
+          expect(kind).toBe(isLinearizableByBruteForce(operations, null) ? 'linearizable' : 'violation');
+        }),
+        { numRuns: 1500, seed: 1 },
+      );
+      // The comparison with the brute-force checker is only meaningful if many generated histories are linearizable and many are not.
+      expect(verdicts.linearizable).toBeGreaterThan(150);
+      expect(verdicts.violation).toBeGreaterThan(150);
+    },
+  );
 
   test.each([1, 1001, 2001, 3001])(
     'for 1000 histories whose values are written once, seeds from %i',
@@ -88,8 +91,8 @@ function disturbed(seed: number): Operation[] {
 }
 
 describe('a history that a real execution produced', () => {
-  test('is always accepted, whatever its intervals and lost answers', () => {
-    fc.assert(
+  test('is always accepted, whatever its intervals and lost answers', async () => {
+    await fc.assert(
       fc.property(
         fc.record({
           seed: fc.nat(),
@@ -108,8 +111,8 @@ describe('a history that a real execution produced', () => {
     );
   });
 
-  test('is accepted where values repeat as well', () => {
-    fc.assert(
+  test('is accepted where values repeat as well', async () => {
+    await fc.assert(
       fc.property(fc.nat(), fc.integer({ min: 2, max: 5 }), (seed, values) => {
         const { history } = simulate({ seed, clients: 4, keys: 2, operations: 100, values });
         expect(checkLinearizability(history).kind).toBe('linearizable');

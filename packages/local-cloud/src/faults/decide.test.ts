@@ -123,7 +123,7 @@ test.each<[string, object, string]>([
   expect(() => parseFault(fault)).toThrow(says);
 });
 
-test('for any faults and random draws, a call has one outcome and only matching faults hit', () => {
+test('for any faults and random draws, a call has one outcome and only matching faults hit', async () => {
   const fault = fc.oneof(
     fc.record({
       kind: fc.constant('error' as const),
@@ -138,7 +138,7 @@ test('for any faults and random draws, a call has one outcome and only matching 
       ms: fc.integer({ min: 1, max: 50 }),
     }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fault, { maxLength: 8 }), fc.integer({ min: 0, max: 5 }), (faults, matched) => {
       const all = faults.map((one, index) => armed(one satisfies Fault, { name: `f${index}`, matched }));
       const verdict = decide(all, attach, () => 0.5);

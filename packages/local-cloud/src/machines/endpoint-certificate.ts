@@ -29,6 +29,6 @@ async function issueCertificate(address: string): Promise<EndpointCertificate> {
     signingAlgorithm,
     extensions,
   });
-  const key = KeyObject.from(keys.privateKey).export({ type: 'pkcs8', format: 'pem' }).toString();
+  const key = KeyObject.from(keys.privateKey).export({ type: 'pkcs8', format: 'pem' });
   return { cert: `${certificate.toString('pem')}\n`, key };
 }

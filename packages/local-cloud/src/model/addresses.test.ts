@@ -24,8 +24,8 @@ test.each([
   expect(() => checkInSubnet(address, '10.0.1.0/28')).toThrow(why);
 });
 
-test('every address handed out is inside the subnet and outside every reservation', () => {
-  fc.assert(
+test('every address handed out is inside the subnet and outside every reservation', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 16, max: 28 }), fc.integer({ min: 1, max: 20 }), (bits, wanted) => {
       const cidr = `10.20.0.0/${bits}`;
       const reserved = ['10.20.0.8/29'];

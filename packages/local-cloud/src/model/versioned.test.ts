@@ -28,9 +28,9 @@ test('a removed record is seen until the lag has passed', () => {
   expect([table.findVisible('a'), table.all(), table.listVisible()]).toEqual([undefined, [], []]);
 });
 
-test('with any lags, readers see states in write order and eventually the latest', () => {
+test('with any lags, readers see states in write order and eventually the latest', async () => {
   const step = fc.record({ wait: fc.nat(50), lag: fc.nat(300), write: fc.boolean() });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
       let now = 0;
       let lag = 0;

@@ -23,9 +23,9 @@ test('an answer carries its members, lists as items, and its request id last', (
   );
 });
 
-test('any printable text survives the way through XML', () => {
+test('any printable text survives the way through XML', async () => {
   const printable = fc.stringMatching(/^[\u0020-\ud7ff]*$/);
-  fc.assert(
+  await fc.assert(
     fc.property(printable, (text) => {
       const parsed = parser.parse(answerXml('X', 'r', { text: `|${text}|` })) as {
         XResponse: { text: string };

@@ -24,9 +24,9 @@ test('numbered and dotted names nest', () => {
   });
 });
 
-test('any flat parameters come back as they were written', () => {
+test('any flat parameters come back as they were written', async () => {
   const name = fc.stringMatching(/^[A-Za-z_][A-Za-z0-9_]{0,10}$/);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.dictionary(name, fc.string({ unit: 'grapheme' }), { noNullPrototype: true }), (flat) => {
       const encoded = Object.entries(flat).map(([key, value]) => `${key}=${encodeURIComponent(value)}`);
       expect(flatten(parseQuery(encoded.join('&')))).toEqual(flat);
@@ -35,12 +35,12 @@ test('any flat parameters come back as they were written', () => {
   );
 });
 
-test('whatever bytes arrive, the parser answers or gives one of EC2’s errors', () => {
+test('whatever bytes arrive, the parser answers or gives one of EC2’s errors', async () => {
   const piece = fc.oneof(
     fc.string(),
     fc.constantFrom('&', '=', '.', '%', '%zz', '__proto__', 'constructor', 'A.1', 'A.1.B=2'),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 40 }), (pieces) => {
       expect(['no error', 'MalformedQueryString', 'InvalidParameterValue']).toContain(
         codeOf(() => parseQuery(pieces.join(''))),

@@ -81,7 +81,7 @@ function criticalExtension({ type, value }: ReturnType<typeof excludedDomain>): 
 export async function extendKeptAuthority(text: string, validity: Validity): Promise<string> {
   const { certificate, key, signs } = await readKept(text);
   // The library declares the DOM's CryptoKey, which Node's types do not define.
-  const publicKey = (await certificate.publicKey.export(algorithm, ['verify'])) as Key;
+  const publicKey = await certificate.publicKey.export(algorithm, ['verify']);
   const extended = await createSelfSigned(certificate.subjectName, validity, {
     privateKey: signs,
     publicKey,

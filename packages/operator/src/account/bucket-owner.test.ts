@@ -7,7 +7,7 @@ import type { ClientOptions } from '@moult/aws/internal';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { withAccount } from '../adopted/cluster/account.js';
 import { neverInterrupted } from '../messages/interrupts.js';
-import { runPreflightChecks } from '../commands/preflight/preflight.js';
+import { runPreflightChecks } from '../commands/preflight/run.js';
 import { setUpAccount } from '../commands/setup/setup.js';
 import { openSession, type SessionOptions } from '../provisioned/session/open-session.js';
 import { Terraform } from '../provisioned/terraform/terraform.js';

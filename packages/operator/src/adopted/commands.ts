@@ -9,7 +9,6 @@ import {
   unfinishedFinalization,
 } from '../state/finalization-record.js';
 import { listRecords } from '../state/records.js';
-import { admitCommand } from '../state/with-operation.js';
 import type { Account } from './cluster/account.js';
 import { type AdoptedCluster, listAdopted, readAdopted } from './cluster/record.js';
 import { runRecordsOf } from './managed-adopted.js';
@@ -38,18 +37,11 @@ export async function readAdoptedCluster(account: Account, name: string): Promis
  * Deletes a cluster's adoption record, and keeps the history of its root volumes. Its instances, volumes and tags are not changed.
  * @throws {CommandFailed} (4) while a run is unfinished; (3) while another command holds the lease.
  */
-export async function releaseAdopted(
+export function releaseAdopted(
   account: Account,
   cluster: AdoptedCluster,
   snapshots: 'keep' | 'remove',
 ): Promise<void> {
-  const { hints } = account;
-  // A live run holds the lease, and its refusal says more than that the lease is taken.
-  await admitCommand({
-    records: runRecordsOf(account, cluster),
-    hints,
-    request: { command: 'release', release: '' },
-  });
   return withAdoptedLease(account, { cluster, command: 'release' }, (leased) =>
     removeRecords(leased, cluster, snapshots),
   );

@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { assignCluster } from '../rollout/admit-action.js';
 import { planRollout } from '../rollout/plan-rollout.js';
 import { startRun } from '../rollout/run-rollout.js';
 import { adoptedAccount } from '../testing/adopted-account.js';
@@ -47,7 +46,7 @@ test('no upgrade is planned if user data would format the data disk', async () =
 
 test('a run halts before it stops a member whose user data would format the data disk', async () => {
   const { cluster, rollout, stopped } = await withHarmfulUserData();
-  await expect(startRun(assignCluster(cluster, 'upgrade'), rollout)).rejects.toMatchObject({
+  await expect(startRun(cluster.forCommand('upgrade'), rollout)).rejects.toMatchObject({
     kind: 'needs-operator',
     outcome: { reasons: expect.arrayContaining(['halted']) as unknown },
   });
@@ -56,11 +55,11 @@ test('a run halts before it stops a member whose user data would format the data
 
 test('an adopted cluster’s run does not begin if another one began after it was planned', async () => {
   const { cluster, rollout } = await withHarmfulUserData();
-  await expect(startRun(assignCluster(cluster, 'upgrade'), rollout)).rejects.toMatchObject({
+  await expect(startRun(cluster.forCommand('upgrade'), rollout)).rejects.toMatchObject({
     kind: 'needs-operator',
   });
   const later = { ...cluster, runner: { ...cluster.runner, now: () => new Date(1_000) } };
-  await expect(startRun(assignCluster(later, 'upgrade'), rollout)).rejects.toMatchObject({
+  await expect(startRun(later.forCommand('upgrade'), rollout)).rejects.toMatchObject({
     exitCode: 3,
     reasons: ['other-plan'],
   });

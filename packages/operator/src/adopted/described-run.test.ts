@@ -3,7 +3,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { etcd } from '@moult/etcd-probe/service';
 import type { MarkerWrites } from '@moult/service';
 import { expect, test } from 'vitest';
-import { assignCluster } from '../rollout/admit-action.js';
 import { planRollout } from '../rollout/plan-rollout.js';
 import { startRun } from '../rollout/run-rollout.js';
 import { type AdoptedScenario, adoptedScenario, managedOf } from '../testing/adopted-scenario.js';
@@ -23,7 +22,7 @@ async function upgrade(
   const target = adoptedTarget(session, await scenario.mustPlan('upgrade', '2'));
   const planned = await planRollout(target, { intent: 'upgrade', last });
   if (planned.kind !== 'planned') throw new Error('nothing was planned');
-  await startRun(assignCluster(cluster, 'upgrade'), { target, planned, last });
+  await startRun(cluster.forCommand('upgrade'), { target, planned, last });
   return planned.plan.hash;
 }
 

@@ -7,7 +7,6 @@ import { expect, test } from 'vitest';
 import { loadReport } from '../rollout/report/load-report.js';
 import { controlRun } from '../rollout/control-run.js';
 import { journalOf } from '../state/current-run.js';
-import { assignCluster } from '../rollout/admit-action.js';
 import type { Runner } from '../rollout/managed-cluster.js';
 import { planRollout } from '../rollout/plan-rollout.js';
 import { recoveryCommand } from '../rollout/recovery-command.js';
@@ -26,7 +25,7 @@ async function upgrade({ scenario, session }: AdoptedScenario, onEvent?: Runner[
   const target = adoptedTarget(session, { image, serviceVersion });
   const planned = await planRollout(target, { intent: 'upgrade', last });
   if (planned.kind !== 'planned') throw new Error('nothing was planned');
-  const assigned = assignCluster({ ...cluster, runner: { ...cluster.runner, onEvent } }, 'upgrade');
+  const assigned = { ...cluster, runner: { ...cluster.runner, onEvent } }.forCommand('upgrade');
   return toExitCode(cluster.runner, startRun(assigned, { target, planned, last }));
 }
 

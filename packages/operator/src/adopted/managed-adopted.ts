@@ -4,6 +4,8 @@ import type {
   RolloutRequest,
   Runner,
   Target,
+  AdmittedCluster,
+  CheckedRollout,
 } from '../rollout/managed-cluster.js';
 import { readCallerIdentity } from '@moult/aws/internal';
 import { CommandFailed } from '@moult/service';
@@ -24,6 +26,7 @@ import { refuseStranded } from './refuse-stranded.js';
 import { loadRollbackTarget } from './remembered-roots.js';
 import { previewImageCheck, requireSafeImage } from './require-safe-image.js';
 import { describeSuspension, resumeGroups } from './suspended-groups.js';
+import type { OperationCommand } from '../state/operation.js';
 
 /** The options of a command for an adopted cluster. */
 export interface AdoptedOptions {
@@ -89,7 +92,8 @@ export async function readManagedAdopted(
   const named = record === null || options.image === undefined ? undefined : (await wanted()).image.id;
   const isOtherImage = named !== undefined && named !== last.progress.plan?.image.id;
   const { image: _, serviceVersion: __, ...ofAnyRun } = options;
-  const managed: ManagedCluster = {
+  const reread = (): Promise<ManagedCluster> => readManagedAdopted({ account, cluster }, open, ofAnyRun);
+  return {
     runner,
     records,
     last,
@@ -107,27 +111,47 @@ export async function readManagedAdopted(
       hints,
       finishRollback: hints.other('rollback'),
     },
-    preview: async () => ({
-      hasChanges: false,
-      result: {},
-      target: createPreviewTarget(await connect(), await wanted()),
-    }),
-    check: async () => adoptedTarget(await connect(), await wanted()),
-    prepare: (checked) => prepare({ account, cluster, acceptedLosses }, checked),
-    previous: async () => {
-      const target = await loadRollbackTarget(account, cluster.name, last.progress);
-      return { ...managed, check: async (request) => checkRollback(await connect(), target, request) };
+    forCommand(this: ManagedCluster, command) {
+      return addSteps(this, command, { account, cluster, acceptedLosses, connect, wanted, reread });
     },
-    rollBack: async () => rollBackCluster(await readManagedAdopted({ account, cluster }, open, ofAnyRun)),
-    resume: async () => adoptedDeployment(await connect()),
-    checkAbort: async () => refuseStranded((await connect()).opened.observationPorts, last.progress, hints),
     describe: async () => {
       for (const line of await describeSuspension(account, cluster)) say(line);
       return describeMembers(await connect(), last.progress);
     },
     finalizer: () => loadAdoptedFinalizer({ account, cluster }, connect),
   };
-  return managed;
+}
+
+/** An adopted cluster, and the functions that connect to it, resolve its target and read it again. */
+interface AdoptedParts extends Omit<AdoptedSession, 'opened'> {
+  readonly connect: () => Promise<AdoptedSession>;
+  readonly wanted: () => ReturnType<typeof resolveNamedTarget>;
+  readonly reread: () => Promise<ManagedCluster>;
+}
+
+function addSteps(managed: ManagedCluster, command: OperationCommand, parts: AdoptedParts): AdmittedCluster {
+  const { account, cluster, connect, wanted } = parts;
+  const { records, last, context } = managed;
+  const { hints, release } = context;
+  const admitted: AdmittedCluster = {
+    ...managed,
+    scope: { records, hints, request: { command, release } },
+    preview: async () => ({
+      hasChanges: false,
+      result: {},
+      target: createPreviewTarget(await connect(), await wanted()),
+    }),
+    check: async () => adoptedTarget(await connect(), await wanted()),
+    prepare: (checked) => prepare(parts, checked),
+    previous: async () => {
+      const target = await loadRollbackTarget(account, cluster.name, last.progress);
+      return { ...admitted, check: async (request) => checkRollback(await connect(), target, request) };
+    },
+    rollBack: async () => rollBackCluster(await parts.reread()),
+    resume: async () => adoptedDeployment(await connect()),
+    checkAbort: async () => refuseStranded((await connect()).opened.observationPorts, last.progress, hints),
+  };
+  return admitted;
 }
 
 async function loadAdoptedFinalizer(
@@ -198,7 +222,7 @@ async function checkRollback(
 
 async function prepare(
   { account, cluster, acceptedLosses }: Omit<AdoptedSession, 'opened'>,
-  checked: Parameters<ManagedCluster['prepare']>[0],
+  checked: CheckedRollout | null,
 ): Promise<Target> {
   if (checked === null)
     throw CommandFailed.of(

@@ -2,7 +2,6 @@ import { PutObjectCommand } from '@aws-sdk/client-s3';
 import { knownRoots } from '@moult/rolling-upgrade';
 import { expect, test } from 'vitest';
 import { openLease } from '../state/lease.js';
-import { assignCluster } from '../rollout/admit-action.js';
 import { controlRun } from '../rollout/control-run.js';
 import { planRollout } from '../rollout/plan-rollout.js';
 import { rollBackCluster } from '../rollout/rollback.js';
@@ -41,7 +40,7 @@ async function createWorld() {
     const target = adoptedTarget(session, { image, serviceVersion });
     const planned = await planRollout(target, { intent: 'upgrade', last });
     if (planned.kind !== 'planned') throw new Error('nothing was planned');
-    return toExitCode(cluster.runner, startRun(assignCluster(cluster, 'upgrade'), { target, planned, last }));
+    return toExitCode(cluster.runner, startRun(cluster.forCommand('upgrade'), { target, planned, last }));
   };
   const release = async (): Promise<void> => {
     const Tags = clusterTags({ plan: 'hash', node: 'kv' });

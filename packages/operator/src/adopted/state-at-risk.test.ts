@@ -1,10 +1,8 @@
 import { S3SettingsJournal } from '@moult/aws/internal';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { observeCurrentRun } from '../state/current-run.js';
-import { assignCluster } from '../rollout/admit-action.js';
 import { planRollout, upgradeRequest } from '../rollout/plan-rollout.js';
 import { startRun } from '../rollout/run-rollout.js';
-import { switchOverAdopted } from '../commands/switchover/switchover-commands.js';
 import { adoptable } from '../testing/adopted-account.js';
 import { type AdoptedScenario, adoptedScenario, managedOf } from '../testing/adopted-scenario.js';
 import { adoptedTarget } from './adopted-target.js';
@@ -27,9 +25,11 @@ async function createCluster(): Promise<AdoptedScenario> {
 test('an upgrade of an adopted cluster is refused until the loss is accepted, which the journal records', async () => {
   const { scenario, session } = await createCluster();
   const target = adoptedTarget(session, await scenario.mustPlan('upgrade', '2'));
-  await expect(planRollout(target, upgradeRequest(await managedOf(session)))).rejects.toMatchObject(refused);
+  await expect(
+    planRollout(target, upgradeRequest((await managedOf(session)).forCommand('upgrade'))),
+  ).rejects.toMatchObject(refused);
 
-  const cluster = assignCluster(await managedOf(session, { acceptLoss: ['feed'] }), 'upgrade');
+  const cluster = (await managedOf(session, { acceptLoss: ['feed'] })).forCommand('upgrade');
   const planned = await planRollout(target, upgradeRequest(cluster));
   if (planned.kind !== 'planned') throw new Error('nothing was planned');
   const ports = vi.spyOn(session.opened, 'ports');
@@ -48,12 +48,11 @@ test('a switchover of an adopted cluster is refused until the loss is accepted, 
   const opened = { ...session.opened, connection, [Symbol.asyncDispose]: () => Promise.resolve() };
   const spy = vi.spyOn(connections, 'openAdopted').mockResolvedValue(opened as never);
   onTestFinished(() => spy.mockRestore());
-  const request = { node: undefined, confirm: () => Promise.resolve(true) };
   const { leader } = scenario.world.service;
-  await expect(switchOverAdopted({ ...session, account }, request)).rejects.toMatchObject(refused);
+  await expect(runCommand(switchoverCommand, { ...session, account }, {})).rejects.toMatchObject(refused);
   expect(scenario.world.service.leader).toBe(leader);
 
-  await switchOverAdopted({ ...session, account }, { ...request, acceptLoss: ['feed'] });
+  await runCommand(switchoverCommand, { ...session, account }, { acceptLoss: ['feed'] });
   const { s3, place } = runRecordsOf(account, session.cluster);
   expect(JSON.stringify((await new S3SettingsJournal(s3, place).read()).entries)).toContain(acceptance);
 });

@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { assignCluster } from '../rollout/admit-action.js';
 import { planRollout } from '../rollout/plan-rollout.js';
 import { startRun } from '../rollout/run-rollout.js';
 import { adoptedAccount } from '../testing/adopted-account.js';
@@ -174,7 +173,7 @@ test.each<[string, string, (group: MemoryScalingGroup) => unknown]>([
 test('no member is stopped if an instance refresh begins after the plan', async () => {
   const { group, cluster, rollout, stopped } = await simulated();
   group.refresh = 'Pending';
-  await expect(startRun(assignCluster(cluster, 'upgrade'), rollout)).rejects.toMatchObject({
+  await expect(startRun(cluster.forCommand('upgrade'), rollout)).rejects.toMatchObject({
     kind: 'needs-operator',
   });
   expect(stopped).toEqual([]);

@@ -276,7 +276,7 @@ test('plan and upgrade take an image whose trial has no result only with --accep
   await (await readStoredVerdict(account, cluster, 'ami-2')).write({ kind: 'undecided', because: 'it hung' });
   const work = { account, cluster, opened: openedWith('3.5.16') } as const;
   const open = async (acceptLoss: readonly string[]) => {
-    const managed = await managedOf(work, { image: 'ami-2', acceptLoss });
+    const managed = (await managedOf(work, { image: 'ami-2', acceptLoss })).forCommand('upgrade');
     const request = { intent: 'upgrade', last: managed.last } as const;
     const target = await managed.check(request);
     if (target === null) throw new Error('The upgrade has no target.');

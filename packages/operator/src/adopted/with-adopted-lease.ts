@@ -1,9 +1,10 @@
 import { gated, withThrottleRetry } from '@moult/aws/internal';
 import type { LeaseName } from '../state/lease.js';
 import type { OperationCommand } from '../state/operation.js';
-import { withOperation } from '../state/with-operation.js';
+import { withOperation, admitCommand, type OperationScope } from '../state/with-operation.js';
 import type { Account } from './cluster/account.js';
 import { type AdoptedCluster, adoptedPlace } from './cluster/record.js';
+import type { Adopted } from './with-managed.js';
 
 /** The work that needs a lease. */
 interface AdoptedWork {
@@ -22,10 +23,28 @@ export function withAdoptedLease<Value>(
   { cluster, command, lease = 'lease.json' }: AdoptedWork,
   work: (account: Account, still: () => Promise<void>) => Promise<Value>,
 ): Promise<Value> {
-  const { clients, stateBucket, holder, say, interrupts, hints } = account;
-  const records = { s3: clients.s3, place: adoptedPlace(stateBucket, cluster.name) };
-  const scope = { records, hints, request: { command, release: '' } };
-  return withOperation(scope, { holder, say, interrupts, lease }, ({ still }) =>
-    work({ ...account, clients: withThrottleRetry(gated(clients, still), interrupts.second) }, still),
+  const { clients, holder, say, interrupts } = account;
+  return withOperation(
+    createScope(account, cluster, command),
+    { holder, say, interrupts, lease },
+    ({ still }) =>
+      work({ ...account, clients: withThrottleRetry(gated(clients, still), interrupts.second) }, still),
   );
+}
+
+/**
+ * Checks a command against the unfinished operations of an adopted cluster.
+ * @throws {CommandFailed} (4) if one of them refuses it.
+ */
+export async function admitAdopted({ account, cluster }: Adopted, command: OperationCommand): Promise<void> {
+  await admitCommand(createScope(account, cluster, command));
+}
+
+function createScope(
+  { clients, stateBucket, hints }: Account,
+  { name }: AdoptedWork['cluster'],
+  command: OperationCommand,
+): OperationScope {
+  const records = { s3: clients.s3, place: adoptedPlace(stateBucket, name) };
+  return { records, hints, request: { command, release: '' } };
 }

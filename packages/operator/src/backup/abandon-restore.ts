@@ -2,7 +2,7 @@ import { CommandFailed } from '@moult/service';
 import { describeOperation } from '../state/describe-operation.js';
 import { readRestoreBlocker, readUnfinishedRestore } from '../state/restore-record.js';
 import { admitSession } from '../provisioned/session/admit-session.js';
-import { type ClusterSession, recordsOf } from '../provisioned/session/cluster-session.js';
+import { recordsOf, type ClusterSession } from '../provisioned/session/cluster-session.js';
 import { withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
 import { isPointInTime } from './point-in-time.js';
 import { remountVolumes } from './restore-instances.js';

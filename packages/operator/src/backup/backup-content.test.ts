@@ -5,7 +5,6 @@ import { done, type ServiceRules } from '@moult/rolling-upgrade';
 import { guardFound } from '@moult/rolling-upgrade/internal';
 import { Scenario, simRules } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
-import { manageBackups } from './backup.js';
 import { type ClusterSession, recordsOf } from '../provisioned/session/cluster-session.js';
 import { observeCurrentRun } from '../state/current-run.js';
 import { BackupAccount } from '../testing/backup-account.js';
@@ -14,12 +13,14 @@ import { readBackup } from './backup-content.js';
 import { refuseIncompatible } from './compatibility.js';
 import { restore } from './restore.js';
 import { findBackup } from './stored-backups.js';
+import { runCommand } from '../testing/run-commands.js';
+import { backupCommand } from '../commands/backup/index.js';
 
 const confirm = () => Promise.resolve(true);
 const newest = { id: undefined, from: undefined, confirm };
 
 async function backUp(session: ClusterSession): Promise<BackupManifest> {
-  await manageBackups(session, { does: 'take' }, confirm);
+  await runCommand(backupCommand, session, {}, confirm);
   return findBackup(session, { environment: 'prod', id: undefined });
 }
 

@@ -4,8 +4,8 @@ import { openSnapshot, type StoredFile } from '@moult/member-probe/internal';
 import { done, type ServiceDriver } from '@moult/rolling-upgrade';
 import type { Call, Outcome } from '@moult/rolling-upgrade/internal';
 import { type BackupSupport, type ClusterConnection, requireCapability } from '@moult/service';
-import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 import { backupsOf } from './stored-backups.js';
+import type { AccountSession } from '../provisioned/session/cluster-session.js';
 
 /** The largest chunk that `BackupContent.stream` may yield. */
 const chunkBytes = 8 * 1024 * 1024;
@@ -14,7 +14,7 @@ type Download = NonNullable<Extract<BackupSupport, { readonly method: 'snapshot'
 
 /** Takes the service's own snapshot from a node. It is empty if backups are volume snapshots. */
 export async function takeSnapshot(
-  { release, folder }: ClusterSession,
+  { release, folder }: AccountSession,
   connection: ClusterConnection,
   node: string,
 ): ReturnType<Download> {
@@ -30,7 +30,7 @@ export async function takeSnapshot(
 }
 
 /** Verifies a stored backup, and returns its content. Rejects if it is damaged. */
-export function readBackup(session: ClusterSession, manifest: BackupManifest): Promise<BackupContent> {
+export function readBackup(session: AccountSession, manifest: BackupManifest): Promise<BackupContent> {
   const store = backupsOf(session, manifest.environment);
   return isStreamed(requireCapability(session.release.service, 'backup'))
     ? store.readAsStream(manifest)
@@ -42,7 +42,7 @@ export function readBackup(session: ClusterSession, manifest: BackupManifest): P
  * decrypted here, so that a damaged one is refused before any data is replaced.
  */
 export async function readSnapshotFile(
-  { clients, release, stateBucket: bucket }: ClusterSession,
+  { clients, release, stateBucket: bucket }: AccountSession,
   path: string | undefined,
 ): Promise<Omit<BackupContent, 'saved'>> {
   if (path === undefined) return { snapshot: new Uint8Array() };

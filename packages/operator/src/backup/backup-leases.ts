@@ -2,8 +2,12 @@ import { poll } from '@moult/aws/internal';
 import { CommandFailed, requireCapability } from '@moult/service';
 import { openLease } from '../state/lease.js';
 import { withOperation } from '../state/with-operation.js';
-import type { CommandSession } from '../provisioned/session/admit-session.js';
-import { type ClusterSession, recordsOf } from '../provisioned/session/cluster-session.js';
+import {
+  type ClusterSession,
+  recordsOf,
+  type CommandSession,
+  type MemberSession,
+} from '../provisioned/session/cluster-session.js';
 
 /** How long a backup waits for the cluster's lease (hours). It outlasts a repair, and the upgrade of most clusters. */
 const waitHours = 6;
@@ -46,7 +50,7 @@ export async function runWhenLeaseIsFree<Value>(
 }
 
 /** Returns false if `endsAt` (ms, by the session's clock) has passed first. */
-function waitForFreeLease(session: ClusterSession, endsAt: number): Promise<boolean> {
+function waitForFreeLease(session: MemberSession, endsAt: number): Promise<boolean> {
   const now = (): number => session.now().getTime();
   const lease = openLease(recordsOf(session), now);
   let heldAt: number | undefined;

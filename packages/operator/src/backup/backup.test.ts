@@ -17,6 +17,7 @@ import { backUpBeforeChange } from './backup.js';
 import { discardData } from './discard-volumes.js';
 import { abandonRestore } from './abandon-restore.js';
 import { restore } from './restore.js';
+import { admitStep } from '../testing/run-commands.js';
 
 const dayMs = 86_400_000;
 const yes = () => Promise.resolve(true);
@@ -150,7 +151,7 @@ test('left-over volumes are deleted only after their snapshots, and only without
   const account = new BackupAccount({ issuedSecrets: ['token'] });
   account.parameters.set('/moult/prod/consul-access/token', { Value: 'x', LastModifiedDate: account.now });
   const discard = () =>
-    withClusterLease(account.session, (leased) => discardData(leased, description, 'restore-1'));
+    withClusterLease(admitStep(account.session), (leased) => discardData(leased, description, 'restore-1'));
   await expect(discard()).rejects.toMatchObject({ reasons: ['under-way'] });
   account.running = 0;
   account.snapshotState = 'error';

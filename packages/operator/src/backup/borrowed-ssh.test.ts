@@ -7,7 +7,8 @@ import { chooseSpec } from '../provisioned/stack/choose-spec.js';
 import { BackupAccount } from '../testing/backup-account.js';
 import { stateKey, terraformState } from '../testing/recorded-session.js';
 import { description } from '../testing/test-session.js';
-import { manageBackups } from './backup.js';
+import { runCommand, admitStep } from '../testing/run-commands.js';
+import { backupCommand } from '../commands/backup/index.js';
 
 const [operator, runner] = ['198.51.100.9/32', '10.7.0.1/32'];
 const confirm = () => Promise.resolve(true);
@@ -44,20 +45,20 @@ test.each([
   [true, [runner]],
 ])('a backup from another address, with keepSsh %j, opens SSH to %j', async (keepSsh, blocks) => {
   const { account, applied } = await createCluster();
-  await manageBackups(account.session, { does: 'take', keepSsh }, confirm);
+  await runCommand(backupCommand, account.session, { keepSsh }, confirm);
   expect(applied).toEqual(blocks);
 });
 
 test('a failed backup returns SSH too', async () => {
   const { account, applied } = await createCluster();
   account.snapshotState = 'error';
-  await expect(manageBackups(account.session, { does: 'take' }, confirm)).rejects.toThrow('failed');
+  await expect(runCommand(backupCommand, account.session, {}, confirm)).rejects.toThrow('failed');
   expect(applied).toEqual([runner, operator]);
 });
 
 test('SSH is not taken from a command that has opened it meanwhile', async () => {
   const { account, applied, openTo } = await createCluster();
-  await withBorrowedSsh(account.session, async (open) => {
+  await withBorrowedSsh(admitStep(account.session), async (open) => {
     await open();
     await openTo('203.0.113.7/32');
   });

@@ -3,7 +3,12 @@ import { CommandFailed } from '@moult/service';
 import { readRestoreBlocker } from '../state/restore-record.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
 import { chooseImage } from '../provisioned/session/choose-image.js';
-import { type ClusterSession, recordsOf, clusterId } from '../provisioned/session/cluster-session.js';
+import {
+  recordsOf,
+  clusterId,
+  type AccountSession,
+  type ClusterSession,
+} from '../provisioned/session/cluster-session.js';
 import { readRunningStack } from './cluster-state.js';
 import { refuseIncompatible } from './compatibility.js';
 import { readRestoreTarget } from './restorable-backups.js';
@@ -44,7 +49,7 @@ export async function checkCluster(
   return isMixed ? { serviceVersion, images: [image.id] } : { serviceVersion };
 }
 
-async function hasStoppedMembers(session: ClusterSession): Promise<boolean> {
+async function hasStoppedMembers(session: AccountSession): Promise<boolean> {
   const entry = await readRestoreBlocker(recordsOf(session));
   return entry !== null && entry.stage !== 'create' && entry.stage !== 'prepare';
 }

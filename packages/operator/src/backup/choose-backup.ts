@@ -1,10 +1,10 @@
 import type { RestoreEntry } from '@moult/aws/internal';
-import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 import { readBackup } from './backup-content.js';
 import { createSourceRefusal } from './other-restore.js';
 import { describePointInTime, isPointInTime } from './point-in-time.js';
 import { findBackup, type Restorable } from './stored-backups.js';
 import { findCopy } from './upgrade-copies.js';
+import type { AccountSession, ClusterSession } from '../provisioned/session/cluster-session.js';
 
 /** Finds the named backup, copy or point in time. The default is the source of an unfinished restore, or else the newest backup. */
 export async function chooseBackup(
@@ -20,7 +20,7 @@ export async function chooseBackup(
 }
 
 async function findSource(
-  session: ClusterSession,
+  session: AccountSession,
   wanted: Parameters<typeof findBackup>[1],
 ): Promise<Restorable> {
   if (isPointInTime(wanted.id)) return describePointInTime(session, wanted.id, wanted.environment);

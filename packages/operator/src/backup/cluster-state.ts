@@ -4,7 +4,12 @@ import { guardFound, type ObservationPorts } from '@moult/rolling-upgrade/intern
 import { CommandFailed } from '@moult/service';
 import { nodesOf } from '../provisioned/engine/release-of.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
-import { clusterLabel, type ClusterSession, recordsOf } from '../provisioned/session/cluster-session.js';
+import {
+  clusterLabel,
+  recordsOf,
+  type AccountSession,
+  type ClusterSession,
+} from '../provisioned/session/cluster-session.js';
 import { renameRoles } from '../messages/role-names.js';
 import { observeCurrentRun } from '../state/current-run.js';
 import { emptyObservation } from '../rollout/members.js';
@@ -34,7 +39,7 @@ export async function readRunningStack(session: ClusterSession): Promise<Cluster
 
 /** The original values of the service settings that a run has changed and not yet restored. Null if there are none. */
 export async function readOriginalSettings(
-  session: ClusterSession,
+  session: AccountSession,
 ): Promise<Readonly<Record<string, string>> | null> {
   const { progress } = await observeCurrentRun(recordsOf(session));
   return progress.phase.kind === 'finished' ? guardLeft(progress) : guardFound(progress);
@@ -57,7 +62,7 @@ export async function observeMembers(
  * @throws {CommandFailed} (4)
  */
 export async function chooseBackupSource(
-  session: ClusterSession,
+  session: AccountSession,
   ports: ObservationPorts,
   stack: ClusterDescription,
 ): Promise<RespondingMember> {
@@ -82,7 +87,7 @@ export async function chooseBackupSource(
  * @throws {CommandFailed} (4) if there is none.
  */
 export async function findBackupLeader(
-  { release, hints }: ClusterSession,
+  { release, hints }: AccountSession,
   ports: ObservationPorts,
   stack: ClusterDescription,
 ): Promise<RespondingMember> {

@@ -10,16 +10,19 @@ import { withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
 import { BackupAccount } from '../testing/backup-account.js';
 import { stateKey, terraformState } from '../testing/recorded-session.js';
 import { description } from '../testing/test-session.js';
-import { type BackupCommand, backUpBeforeChange, manageBackups } from './backup.js';
+import { backUpBeforeChange } from './backup.js';
 import { restore } from './restore.js';
 import { backupsOf, deleteBackups } from './stored-backups.js';
+import { runCommand, admitStep } from '../testing/run-commands.js';
+import { backupCommand } from '../commands/backup/index.js';
+import type { CommandRequest } from '../commands/backup/index.js';
 
 const hourMs = 3_600_000;
 const ownerTags = ['tag:moult:cluster', 'tag:moult:environment'];
 const confirm = () => Promise.resolve(true);
 
-const run = ({ session }: Pick<BackupAccount, 'session'>, request: BackupCommand = { does: 'take' }) =>
-  manageBackups(session, request, confirm);
+const run = ({ session }: Pick<BackupAccount, 'session'>, request: CommandRequest = {}) =>
+  runCommand(backupCommand, session, request, confirm);
 const stored = async ({ session }: BackupAccount) => (await backupsOf(session).list()).complete;
 const other = ({ session }: BackupAccount) => ({ ...session, holder: 'grace' });
 const leaseOf = ({ session }: BackupAccount) => openLease(recordsOf(session), Date.now);
@@ -91,7 +94,7 @@ test('another backup and backup delete are refused while a snapshot completes', 
   pass(account, hourMs);
   const ends: unknown[] = [];
   duringWait(account, async () => {
-    for (const request of [{ does: 'take' }, { does: 'delete', id }] as const)
+    for (const request of [{}, { what: ['delete', id] }] as const)
       ends.push(await run({ session: other(account) }, request).catch((error: unknown) => error));
   });
   await run(account);
@@ -101,7 +104,9 @@ test('another backup and backup delete are refused while a snapshot completes', 
 
 test('no backup is stored if a released version has deleted its completed snapshot', async () => {
   const account = new BackupAccount();
-  duringWait(account, () => withClusterLease(other(account), ({ session }) => deleteBackups(session, [])));
+  duringWait(account, () =>
+    withClusterLease(admitStep(other(account)), ({ session }) => deleteBackups(session, [])),
+  );
   await expect(run(account)).rejects.toThrow('was deleted');
   expect(await stored(account)).toEqual([]);
 });
@@ -159,6 +164,6 @@ test('after a resize, a remaining node verifies the backup, and apply goes no fu
 test('a backup that expired while its snapshot completed does not delete itself', async () => {
   const account = new BackupAccount();
   duringWait(account, () => pass(account, 25 * hourMs));
-  await run(account, { does: 'take', keepDays: 1 });
+  await run(account, { keepDays: 1 });
   expect([(await stored(account)).length, account.snapshots.size]).toEqual([1, 1]);
 });

@@ -4,6 +4,7 @@ import { FailingAccount } from '../testing/failing-account.js';
 import { newest, nodes, takeBackup } from '../testing/recovery-setup.js';
 import { restore } from './restore.js';
 import { backupsOf } from './stored-backups.js';
+import { admitStep } from '../testing/run-commands.js';
 
 /** A ring whose instances report these damaged tables in their snapshots. */
 class DamagedAccount extends FailingAccount {
@@ -46,7 +47,7 @@ test('a backup with a damaged replica is stored, and names it', async () => {
 test("the cluster's lease is free while the digests are checked, and a failed check costs no backup", async () => {
   const account = new DamagedAccount();
   account.checkMember.mockImplementationOnce(() =>
-    withClusterLease(account.session, () => Promise.reject(new Error('the lease was free'))),
+    withClusterLease(admitStep(account.session), () => Promise.reject(new Error('the lease was free'))),
   );
   await takeBackup(account);
   expect(account.output).toHaveBeenCalledWith(

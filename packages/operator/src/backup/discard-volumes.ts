@@ -11,7 +11,12 @@ import { CommandFailed } from '@moult/service';
 import { applyStack } from '../provisioned/rollout/apply-stack.js';
 import { buildConnectionTarget } from '../provisioned/rollout/open-run.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
-import { clusterId, type ClusterSession, secretsOf } from '../provisioned/session/cluster-session.js';
+import {
+  clusterId,
+  secretsOf,
+  type CommandSession,
+  type AccountSession,
+} from '../provisioned/session/cluster-session.js';
 import { listInitialisedVolumes } from '../provisioned/stack/initialised-volumes.js';
 import { type LeasedSession, withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
 import { keptMs } from '../rollout/local-snapshots.js';
@@ -30,7 +35,7 @@ interface DataVolume {
  * Replaces the data volumes of a cluster without instances by blank ones, because members may be unable to start from the old data. The
  * cluster keeps its addresses and CAs. Idempotent.
  */
-export async function replaceVolumes(session: ClusterSession, restore: string): Promise<void> {
+export async function replaceVolumes(session: CommandSession, restore: string): Promise<void> {
   const { stack } = await readProvisioned(session);
   const hasVolumes = (await listDataVolumes(session)).length > 0;
   // A destroyed cluster's IP addresses are recorded only on its volumes, so the Terraform stack is applied before they are deleted.
@@ -81,7 +86,7 @@ async function discardVolumes(
   );
 }
 
-async function listDataVolumes(session: ClusterSession): Promise<readonly DataVolume[]> {
+async function listDataVolumes(session: AccountSession): Promise<readonly DataVolume[]> {
   return (await listInitialisedVolumes(session))
     .filter(({ State }) => State !== 'deleted')
     .map(({ VolumeId: id = '', State, Tags }) => ({

@@ -6,7 +6,7 @@ import {
 } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { type BackupSupport, requireCapability } from '@moult/service';
-import { clusterId, type ClusterSession } from '../provisioned/session/cluster-session.js';
+import { clusterId, type AccountSession } from '../provisioned/session/cluster-session.js';
 import { defaults } from '../provisioned/session/resolve-settings.js';
 import { chooseLoader } from './restore-data.js';
 
@@ -35,7 +35,7 @@ interface RestoreSize {
 
 /** Reads the EBS bandwidth of the cluster's instance type (MiB/s). Undefined if that fails, because an estimate must not block a restore. */
 export async function readInstanceBandwidth(
-  { clients, config }: ClusterSession,
+  { clients, config }: AccountSession,
   stack: ClusterDescription | null,
 ): Promise<number | undefined> {
   const name = stack?.choices?.instanceType ?? config.instanceType ?? defaults.instanceType;
@@ -52,7 +52,7 @@ export function describeThroughput(instanceMiBps: number | undefined): string {
 
 /** Prints how long the cluster will not accept writes. `stack` is null if the restore creates the cluster. */
 export async function sayDowntime(
-  session: ClusterSession,
+  session: AccountSession,
   manifest: BackupManifest,
   stack: ClusterDescription | null,
 ): Promise<void> {
@@ -68,7 +68,7 @@ export async function sayDowntime(
 }
 
 /** Prints an upper limit for a point in time, whose data is recovered before the members stop, and has a size that only the archive knows. */
-export async function sayArchiveDowntime(session: ClusterSession): Promise<void> {
+export async function sayArchiveDowntime(session: AccountSession): Promise<void> {
   const { config, release, say } = session;
   const instanceMiBps = await readInstanceBandwidth(session, null);
   const { dataVolumeGiB = defaults.dataVolumeGiB, nodes = defaults.nodes } = config;
@@ -88,7 +88,7 @@ export async function sayArchiveDowntime(session: ClusterSession): Promise<void>
 }
 
 /** For an EBS snapshot this is an upper limit, because it includes the blocks of deleted files. */
-async function readBytes(session: ClusterSession, { data, environment }: BackupManifest): Promise<number> {
+async function readBytes(session: AccountSession, { data, environment }: BackupManifest): Promise<number> {
   if (data.kind === 'snapshot') return data.bytes;
   const all = await listVolumeSnapshots(session.clients.ec2Reads, { ...clusterId(session), environment });
   return all.find(({ id }) => id === data.snapshot)?.fullBytes ?? data.sizeGiB * 2 ** 30;

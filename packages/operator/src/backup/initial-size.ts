@@ -1,5 +1,9 @@
 import { CommandFailed } from '@moult/service';
-import { type ClusterSession, secretsOf } from '../provisioned/session/cluster-session.js';
+import {
+  secretsOf,
+  type AccountSession,
+  type ClusterSession,
+} from '../provisioned/session/cluster-session.js';
 import { chooseBackup } from './choose-backup.js';
 import type { RestoreJob } from './restore-data.js';
 
@@ -14,7 +18,7 @@ function parseInitialSize({ manifest, saved }: Backup): number {
  * Safety rule: a node must own the ranges of the volume that it loads, so a partitioned cluster must have grown as the backup's did.
  * @throws {CommandFailed} (4)
  */
-export async function refuseOtherPlacement(session: ClusterSession, backup: Backup): Promise<void> {
+export async function refuseOtherPlacement(session: AccountSession, backup: Backup): Promise<void> {
   const wanted = parseInitialSize(backup);
   const own = await session.release.service.backup?.initialSize?.read(secretsOf(session).nodes);
   if (own === undefined || own === wanted) return;
@@ -23,7 +27,7 @@ export async function refuseOtherPlacement(session: ClusterSession, backup: Back
 }
 
 /** Makes a cluster that has yet to be created place its data as the backup's did. */
-export async function presetPlacement(session: ClusterSession, backup: Backup): Promise<void> {
+export async function presetPlacement(session: AccountSession, backup: Backup): Promise<void> {
   await session.release.service.backup?.initialSize?.preset(
     secretsOf(session).nodes,
     parseInitialSize(backup),

@@ -17,7 +17,13 @@ import {
 } from '@moult/service';
 import { readUnfinishedRestore } from '../state/restore-record.js';
 import { openObservedCluster } from '../provisioned/rollout/open-run.js';
-import { type ClusterSession, recordsOf, secretsOf } from '../provisioned/session/cluster-session.js';
+import {
+  recordsOf,
+  secretsOf,
+  type CommandSession,
+  type AccountSession,
+  type ClusterSession,
+} from '../provisioned/session/cluster-session.js';
 import { observeMembers, openSsh } from './cluster-state.js';
 import { callMs } from './members.js';
 import { chooseLoader, type RestoreJob, runOnEach } from './restore-data.js';
@@ -25,7 +31,7 @@ import type { RestoreNodes } from './restore-nodes.js';
 
 type Backup = Pick<RestoreJob, 'isOwnBackup' | 'manifest' | 'snapshot'>;
 
-function findOnlineLoader({ release }: ClusterSession, manifest: BackupManifest): OnlineLoader | null {
+function findOnlineLoader({ release }: AccountSession, manifest: BackupManifest): OnlineLoader | null {
   const loader = chooseLoader(requireCapability(release.service, 'backup'), manifest);
   return loader.kind === 'online' ? loader : null;
 }
@@ -35,7 +41,7 @@ function hasStopped(entry: RestoreEntry | null): entry is RestoreEntry {
   return entry !== null && entry.stage !== 'create' && entry.stage !== 'prepare';
 }
 
-function buildPreview(session: ClusterSession, { snapshot, isOwnBackup = false }: Backup): RestorePreview {
+function buildPreview(session: AccountSession, { snapshot, isOwnBackup = false }: Backup): RestorePreview {
   const { nodes: secrets, operators } = secretsOf(session);
   return { environment: session.config.environment, secrets, operators, snapshot, isOwnBackup };
 }
@@ -45,7 +51,7 @@ function buildPreview(session: ClusterSession, { snapshot, isOwnBackup = false }
  * cluster. Returns null if the service keeps none, or an unfinished restore has settled the question.
  */
 export async function previewKept(
-  session: ClusterSession,
+  session: CommandSession,
   backup: Backup,
   {
     stack,

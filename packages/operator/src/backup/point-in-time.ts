@@ -1,6 +1,6 @@
 import { CommandFailed } from '@moult/service';
 import { z } from 'zod';
-import { clusterLabel, type ClusterSession } from '../provisioned/session/cluster-session.js';
+import { clusterLabel, type AccountSession } from '../provisioned/session/cluster-session.js';
 import { archiveKey, openBackupKeys } from '../provisioned/stack/archive.js';
 import type { CommandHints } from '../messages/command-hints.js';
 import type { Restorable } from './stored-backups.js';
@@ -45,7 +45,7 @@ export function createOldImageRefusal(image: string, hints: CommandHints): Comma
 }
 
 /** Describes a point in time of an environment as the source of a restore. Only a node can tell whether the archive covers it. */
-export function describePointInTime(session: ClusterSession, time: string, environment: string): Restorable {
+export function describePointInTime(session: AccountSession, time: string, environment: string): Restorable {
   const { config, release } = session;
   return {
     time,

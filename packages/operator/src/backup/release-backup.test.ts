@@ -7,7 +7,11 @@ import { SimulatedOperator } from '../testing/simulated-operator.js';
 import * as backups from './backup.js';
 
 /** Upgrades a cluster of version 1 to a release with this version, up to its first node. Returns the number of backups. */
-async function countBackups(serviceVersion: string, changes: Partial<ClusterSession> = {}): Promise<number> {
+async function countBackups(
+  serviceVersion: string,
+  changes: Partial<ClusterSession> = {},
+  requested?: false,
+): Promise<number> {
   const { scenario, account, service, terraform } = new SimulatedOperator();
   const release = {
     ...account.session.release,
@@ -19,7 +23,7 @@ async function countBackups(serviceVersion: string, changes: Partial<ClusterSess
     await request?.beforeRollout?.(session, terraform.stack);
   });
   const backUp = vi.spyOn(backups, 'backUpBeforeChange').mockClear().mockResolvedValue();
-  await upgradeWithBackup({ ...account.session, release, ...changes });
+  await upgradeWithBackup({ ...account.session, release, ...changes }, requested);
   return backUp.mock.calls.length;
 }
 
@@ -28,6 +32,6 @@ test("a release's upgrade takes a backup only if the running version cannot be r
 });
 
 test('it takes none if that is declined, or the environment is throwaway', async () => {
-  expect(await countBackups('2', { backup: false })).toBe(0);
+  expect(await countBackups('2', {}, false)).toBe(0);
   expect(await countBackups('2', { lifetime: { kind: 'throwaway', expires: '2030-01-01' } })).toBe(0);
 });

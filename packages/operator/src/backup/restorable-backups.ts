@@ -4,9 +4,9 @@ import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { requireCapability } from '@moult/service';
 import type { ResolvedCluster } from '../definition/resolved.js';
 import {
-  type ClusterSession,
   readCurrentStackState,
   secretsOf,
+  type AccountSession,
 } from '../provisioned/session/cluster-session.js';
 import { defaults } from '../provisioned/session/resolve-settings.js';
 import { findIncompatibility, type RestoreTarget } from './compatibility.js';
@@ -31,7 +31,7 @@ type PlannedTarget = Pick<RestoreTarget, 'nodes' | 'serviceVersion' | 'volumeGiB
 
 /** Reads the properties of a cluster that decide which backups it can load. */
 export async function readRestoreTarget(
-  session: ClusterSession,
+  session: AccountSession,
   stack: ClusterDescription,
   serviceVersion: string,
 ): Promise<RestoreTarget> {
@@ -47,7 +47,7 @@ export async function readRestoreTarget(
 
 /** Compares the backups with the cluster as it is, or as a planned change leaves it. */
 export async function assessBackups(
-  session: ClusterSession,
+  session: AccountSession,
   planned?: PlannedTarget,
 ): Promise<BackupAssessment> {
   const store = backupsOf(session);
@@ -63,12 +63,12 @@ export async function assessBackups(
 }
 
 /** The warning about a newest backup that cannot be restored. Pure. */
-export function describeUnrestorable({ hints }: ClusterSession, { id, because }: UnrestorableBackup): string {
+export function describeUnrestorable({ hints }: AccountSession, { id, because }: UnrestorableBackup): string {
   return `warning: the newest backup, ${id}, cannot be restored to this cluster. ${because} To take a new one: ${hints.other('backup')}`;
 }
 
 /** Warns if the newest backup cannot be restored, also in the command's result. Never rejects. */
-export async function warnOfUnrestorableBackup(session: ClusterSession): Promise<void> {
+export async function warnOfUnrestorableBackup(session: AccountSession): Promise<void> {
   const { unrestorable } = await tryToAssess(session);
   if (unrestorable === undefined) return;
   session.say(describeUnrestorable(session, unrestorable));
@@ -77,7 +77,7 @@ export async function warnOfUnrestorableBackup(session: ClusterSession): Promise
 
 /** Warns if the newest backup cannot be restored once this definition is applied. Never rejects. */
 export async function warnOfOutdatedBackup(
-  session: ClusterSession,
+  session: AccountSession,
   { service, nodes, volume }: ResolvedCluster,
 ): Promise<void> {
   const planned = { serviceVersion: service.version, nodes, volumeGiB: volume.sizeGiB };
@@ -90,7 +90,7 @@ export async function warnOfOutdatedBackup(
 
 /** Names the backups and copies that the cluster cannot load. Prints nothing if all fit. */
 export async function sayUnrestorable(
-  session: ClusterSession,
+  session: AccountSession,
   all: readonly Omit<Restorable, 'read'>[],
 ): Promise<void> {
   const { release, say, hints } = session;
@@ -105,7 +105,7 @@ export async function sayUnrestorable(
 }
 
 /** A warning must not make a command fail. */
-async function tryToAssess(session: ClusterSession, planned?: PlannedTarget): Promise<BackupAssessment> {
+async function tryToAssess(session: AccountSession, planned?: PlannedTarget): Promise<BackupAssessment> {
   if (session.release.service.backup === undefined) return {};
   return (
     (await assessBackups(session, planned).catch((error: unknown) => sayUnchecked(session, error))) ?? {}
@@ -113,20 +113,20 @@ async function tryToAssess(session: ClusterSession, planned?: PlannedTarget): Pr
 }
 
 /** Warns that the backups could not be compared with the cluster. */
-export function sayUnchecked({ say }: ClusterSession, error: unknown): null {
+export function sayUnchecked({ say }: AccountSession, error: unknown): null {
   say(`warning: cannot check whether the backups can be restored: ${errorMessage(error)}`);
   return null;
 }
 
 /** Null if there is no cluster, or its version is unknown. */
-async function readTarget(session: ClusterSession, planned?: PlannedTarget): Promise<RestoreTarget | null> {
+async function readTarget(session: AccountSession, planned?: PlannedTarget): Promise<RestoreTarget | null> {
   const stack = (await readCurrentStackState(session))?.description ?? null;
   if (stack === null) return null;
   const version = planned?.serviceVersion ?? (await readImageVersion(session, stack));
   return version === null ? null : { ...(await readRestoreTarget(session, stack, version)), ...planned };
 }
 
-async function readImageVersion(session: ClusterSession, stack: ClusterDescription): Promise<string | null> {
+async function readImageVersion(session: AccountSession, stack: ClusterDescription): Promise<string | null> {
   const { clients, recorded = [session.release] } = session;
   // After an aborted upgrade, the stack has another release than the session.
   const release = recorded.find(({ name }) => name === stack.release) ?? session.release;

@@ -2,7 +2,7 @@ import { readCredentialsExpiry, type RestoreEntry } from '@moult/aws/internal';
 import { defaultSettings, spanText } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { adviseExpiry } from '../provisioned/rollout/expired-certificates.js';
-import { type ClusterSession, readCurrentStackState } from '../provisioned/session/cluster-session.js';
+import { readCurrentStackState, type AccountSession } from '../provisioned/session/cluster-session.js';
 
 /**
  * How long credentials must last (ms): as long as an upgrade requires before it stops a member. A large restore can outlast every session
@@ -16,7 +16,7 @@ const neededMs = Math.max(...Object.values(defaultSettings.deadlinesMs));
  * @throws {CommandFailed} (4)
  */
 export async function checkCredentials(
-  { clients, now, say }: ClusterSession,
+  { clients, now, say }: AccountSession,
   resumed: RestoreEntry | null,
 ): Promise<void> {
   const at = now().getTime();
@@ -35,7 +35,7 @@ export async function checkCredentials(
  * Safety rule: a restore stops no member that could not rejoin because its certificate has expired.
  * @throws {CommandFailed} (4)
  */
-export async function checkCertificates(session: ClusterSession): Promise<void> {
+export async function checkCertificates(session: AccountSession): Promise<void> {
   const expired = await adviseExpiry(session);
   // Certificates name the stack's addresses, so those of a destroyed cluster can be replaced only after the restore has applied it again.
   if (expired === null || ((await readCurrentStackState(session))?.description ?? null) === null) return;

@@ -1,7 +1,6 @@
 import { CreateVolumeCommand, DescribeVolumeStatusCommand, EC2ServiceException } from '@aws-sdk/client-ec2';
 import type { OfflineLoader } from '@moult/service';
 import { expect, test, vi } from 'vitest';
-import { manageBackups } from './backup.js';
 import { SshPools } from '../provisioned/engine/open-cluster.js';
 import { named } from '../testing/aws-clients.js';
 import { createOnlineLoader } from '../testing/online-loader.js';
@@ -10,6 +9,8 @@ import { describeDowntime } from './downtime-estimate.js';
 import { abandonRestore } from './abandon-restore.js';
 import { restore } from './restore.js';
 import { backupsOf, findBackup } from './stored-backups.js';
+import { runCommand } from '../testing/run-commands.js';
+import { backupCommand } from '../commands/backup/index.js';
 
 const confirm = () => Promise.resolve(true);
 const newest = { id: undefined, from: undefined, confirm };
@@ -23,7 +24,7 @@ async function createAccount(
   const { progress = [], copied = 'staged', refusesRate = false } = options;
   const account = new BackupAccount({ loader });
   const { session, steps } = account;
-  await manageBackups(session, { does: 'take' }, confirm);
+  await runCommand(backupCommand, session, {}, confirm);
   steps.length = 0;
   const send = session.clients.ec2.send.bind(session.clients.ec2);
   session.clients.ec2.send = async (command: object): Promise<unknown> => {
@@ -157,7 +158,7 @@ test.each<[string, Partial<Parameters<typeof describeDowntime>[0]>, string[]]>([
 test('the loader learns whether the backup is from another environment', async () => {
   const script = vi.fn<OfflineLoader['script']>(() => '#load');
   const { session } = new BackupAccount({ loader: { kind: 'offline', directory: 'kv', script } });
-  await manageBackups(session, { does: 'take' }, confirm);
+  await runCommand(backupCommand, session, {}, confirm);
   const manifest = await findBackup(session, { environment: 'prod', id: undefined });
   const content = await backupsOf(session).read(manifest);
   await backupsOf(session, 'live').write({ ...manifest, environment: 'live' }, content);
@@ -175,7 +176,7 @@ test("the members of the backup's source are removed before any member starts", 
   Object.assign(account.session.release.service.backup ?? {}, {
     memberStore: { startScript: '#verify', removeForeignMembers },
   });
-  await manageBackups(account.session, { does: 'take' }, confirm);
+  await runCommand(backupCommand, account.session, {}, confirm);
   await restore(account.session, newest);
   expect(account.steps.slice(-8, -3)).toEqual([
     'verify i-1',

@@ -3,7 +3,7 @@ import type { Observation } from '@moult/rolling-upgrade/internal';
 import { requireCapability } from '@moult/service';
 import { isPartitioned } from '../provisioned/rollout/lost-replicas.js';
 import { canRecover } from '../provisioned/rollout/repair-advice.js';
-import { clusterLabel, type ClusterSession, secretsOf } from '../provisioned/session/cluster-session.js';
+import { clusterLabel, secretsOf, type AccountSession } from '../provisioned/session/cluster-session.js';
 import { findVolumeSource } from './restore-data.js';
 import { hasCreatedCluster } from './restore-run.js';
 import { backupsOf, type Restorable } from './stored-backups.js';
@@ -11,7 +11,7 @@ import { upgradeCopies } from './upgrade-copies.js';
 
 /** Says which writes the restore of a backup loses, and names the sources that would lose fewer. */
 export async function sayLostWrites(
-  session: ClusterSession,
+  session: AccountSession,
   { manifest, isCopy, time }: Restorable,
 ): Promise<void> {
   const { say, hints, config, release } = session;
@@ -36,25 +36,25 @@ export async function sayLostWrites(
     );
 }
 
-function sayCopyIsSeparate({ release, say }: ClusterSession, source: string): void {
+function sayCopyIsSeparate({ release, say }: AccountSession, source: string): void {
   say(`${source} keeps its data.`);
   if (release.service.backup?.describeCopy !== undefined)
     say('The copy starts with subscriptions and scheduled jobs disabled.');
 }
 
-function sayVolumeWarning({ release, say }: ClusterSession, { data }: BackupManifest): void {
+function sayVolumeWarning({ release, say }: AccountSession, { data }: BackupManifest): void {
   const warning = findVolumeSource(requireCapability(release.service, 'backup'))?.warning;
   if (data.kind === 'volume' && warning !== undefined) say(warning);
 }
 
-function sayLostSettings({ release, say }: ClusterSession): void {
+function sayLostSettings({ release, say }: AccountSession): void {
   const warning = release.service.lostSettings?.restore;
   if (warning !== undefined) say(warning);
 }
 
 /** Says where a recovery takes the data from, and which writes it loses. */
 export async function sayConsequences(
-  session: ClusterSession,
+  session: AccountSession,
   { survivors, named, source }: SurvivorRecovery,
   unreachable: Observation['cloud']['instances'],
 ): Promise<void> {
@@ -85,7 +85,7 @@ export async function sayConsequences(
 
 /** Says what the operator has to do for applications after the restore of a backup. */
 export async function sayApplicationSteps(
-  session: ClusterSession,
+  session: AccountSession,
   backup: BackupManifest,
   restore: string,
 ): Promise<void> {
@@ -111,7 +111,7 @@ export async function sayApplicationSteps(
 }
 
 /** Prints the service's warnings about the restored cluster, and its own closing advice. */
-export function sayServiceSteps({ say, release }: ClusterSession, cautions: readonly string[]): void {
+export function sayServiceSteps({ say, release }: AccountSession, cautions: readonly string[]): void {
   const { afterRestore } = requireCapability(release.service, 'backup');
   for (const caution of cautions) say(`warning: ${caution}`);
   if (afterRestore !== undefined) say(afterRestore);

@@ -6,7 +6,13 @@ import { updateRestoredRecords } from '../state/records.js';
 import { readUnfinishedRestore } from '../state/restore-record.js';
 import { fenceRuns } from '../state/with-operation.js';
 import { buildConnectionTarget, openObservedCluster } from '../provisioned/rollout/open-run.js';
-import { type ClusterSession, recordsLocation, recordsOf } from '../provisioned/session/cluster-session.js';
+import {
+  recordsLocation,
+  recordsOf,
+  type AccountSession,
+  type MemberSession,
+  type ClusterSession,
+} from '../provisioned/session/cluster-session.js';
 import type { LeasedSession } from '../provisioned/stack/with-cluster-lease.js';
 import { createSourceRefusal } from './other-restore.js';
 import { chooseLoader, type RestoreJob } from './restore-data.js';
@@ -61,7 +67,7 @@ export async function runRestore(leased: LeasedSession, run: RestoreRun): Promis
 }
 
 /** Turns a halt into a choice for the operator. It has no next command, because resuming would meet the same cause again. */
-function addChoices({ hints }: ClusterSession, error: unknown): unknown {
+function addChoices({ hints }: AccountSession, error: unknown): unknown {
   if (!(error instanceof CommandFailed) || error.next !== hints.other('restore')) return error;
   return CommandFailed.of('restore-unfinished', 3, [
     error.message,
@@ -152,7 +158,7 @@ function listMixedStages(
 
 /** Appends an entry to the journal of restores, and invalidates the runs that were planned before it. Call it under the lease. */
 export async function recordStage(
-  session: ClusterSession,
+  session: MemberSession,
   { restore, backup, recovery, reset }: RestoreIdentity,
   stage: RestoreStage,
   more: Pick<RestoreEntry, 'mixed'> = {},
@@ -196,7 +202,7 @@ export function hasStarted(entry: RestoreEntry | null): boolean {
 }
 
 /** Whether this restore has created the cluster. */
-export async function hasCreatedCluster(session: ClusterSession, restore: string): Promise<boolean> {
+export async function hasCreatedCluster(session: AccountSession, restore: string): Promise<boolean> {
   const { entries } = await new S3RestoreJournal(session.clients.s3, recordsLocation(session)).read();
   return entries.some((one) => one.restore === restore && one.stage === 'create');
 }

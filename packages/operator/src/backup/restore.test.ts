@@ -1,7 +1,6 @@
 import { PutObjectCommand } from '@aws-sdk/client-s3';
 import { type BackupManifest, type RestoreStage, S3RestoreJournal } from '@moult/aws/internal';
 import { expect, test } from 'vitest';
-import { manageBackups } from './backup.js';
 import { neverInterrupted } from '../messages/interrupts.js';
 import { admitSession } from '../provisioned/session/admit-session.js';
 import { type ClusterSession, recordsLocation } from '../provisioned/session/cluster-session.js';
@@ -9,6 +8,8 @@ import { recordedSession } from '../testing/recorded-session.js';
 import { refuseIncompatible } from './compatibility.js';
 import { abandonRestore } from './abandon-restore.js';
 import { restore } from './restore.js';
+import { runCommand } from '../testing/run-commands.js';
+import { backupCommand } from '../commands/backup/index.js';
 
 const manifest: BackupManifest = {
   version: 1,
@@ -79,7 +80,7 @@ test('an unfinished restore blocks changes, backups and other restores until it 
   const session = await sessionAt('load');
   const refusal = { reasons: ['restore-unfinished'], next: 'npx infra-v1 restore' };
   await expect(admitSession(session, 'upgrade')).rejects.toMatchObject(refusal);
-  await expect(manageBackups(session, { does: 'take' }, confirm)).rejects.toMatchObject(refusal);
+  await expect(runCommand(backupCommand, session, {}, confirm)).rejects.toMatchObject(refusal);
   await expect(restore(session, { ...newest, id: '20270101-000000' })).rejects.toMatchObject(refusal);
   await admitSession(session, 'read');
   await abandonRestore(session);
@@ -90,6 +91,6 @@ test('backup and restore name the capability that a service lacks', async () => 
   const session = await sessionAt();
   const { backup: _backup, ...service } = session.release.service;
   const lacking = { ...session, release: { ...session.release, service } };
-  await expect(manageBackups(lacking, { does: 'take' }, confirm)).rejects.toThrow('"backup"');
+  await expect(runCommand(backupCommand, lacking, {}, confirm)).rejects.toThrow('"backup"');
   await expect(restore(lacking, newest)).rejects.toThrow('"backup"');
 });

@@ -17,6 +17,8 @@ import {
   type ClusterSession,
   secretsOf,
   recordsOf,
+  type CommandSession,
+  type AccountSession,
 } from '../provisioned/session/cluster-session.js';
 import { defaults } from '../provisioned/session/resolve-settings.js';
 import { type LeasedSession, withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
@@ -63,6 +65,8 @@ interface Creator {
   readonly create: () => Promise<void>;
 }
 
+type AdmittedCreator = Creator & { readonly session: CommandSession; readonly isNew: boolean };
+
 /**
  * Replaces all data of a cluster by a backup, and creates the cluster first if there is none; or rebuilds it from a survivor. It resumes an
  * unfinished restore.
@@ -87,7 +91,7 @@ export async function restore(opened: ClusterSession, given: RestoreRequest): Pr
 }
 
 /** A point in time takes the place of a backup's id, also in the journal. */
-function resolveTime({ to, ...request }: RestoreRequest, { now }: ClusterSession): RestoreRequest {
+function resolveTime({ to, ...request }: RestoreRequest, { now }: AccountSession): RestoreRequest {
   if (to === undefined) return request;
   if (request.id !== undefined || request.fromSurvivor === true)
     throw CommandFailed.of('invalid-input', 1, '--to uses an archive: name no backup or survivor.');
@@ -95,7 +99,7 @@ function resolveTime({ to, ...request }: RestoreRequest, { now }: ClusterSession
 }
 
 async function restoreBackup(
-  session: ClusterSession,
+  session: CommandSession,
   request: RestoreRequest,
   unfinished: RestoreEntry | null,
 ): Promise<void> {
@@ -134,8 +138,8 @@ async function restoreBackup(
 
 /** Creates the cluster that the backup is loaded into, on blank volumes. */
 async function createTarget(
-  session: ClusterSession,
-  creator: Creator & { readonly isNew: boolean },
+  session: CommandSession,
+  creator: AdmittedCreator,
   { job, kept }: { readonly job: BackupJob; readonly kept: KeptState | null },
 ): Promise<void> {
   await withClusterLease(session, async (leased) => {
@@ -150,7 +154,7 @@ async function createTarget(
 
 /** Lets Terraform replace lost volumes, and return to the release of a restore that another one has interrupted. */
 async function prepareStack(
-  session: ClusterSession,
+  session: CommandSession,
   stack: ClusterDescription,
   losses: readonly string[],
 ): Promise<void> {
@@ -159,7 +163,7 @@ async function prepareStack(
 }
 
 async function sayEffects(
-  session: ClusterSession,
+  session: AccountSession,
   chosen: Restorable,
   stack: ClusterDescription | null,
 ): Promise<void> {
@@ -175,7 +179,7 @@ async function checkTarget(
   session: ClusterSession,
   backup: Restorable,
   request: RestoreRequest & { readonly unfinished: RestoreEntry | null },
-): Promise<(Creator & { readonly isNew: boolean }) | null> {
+): Promise<AdmittedCreator | null> {
   const { situation, last, stack } = await readProvisioned(session);
   const isNew = isBare(situation);
   // Safety rule: a restore resumes creating the cluster only if it began that creation itself. It never rolls out an edit or a newer image
@@ -212,7 +216,7 @@ function chooseSize({
  * Whether the new cluster will require authentication. If secrets remain from an earlier cluster, they determine this; otherwise the
  * release's `access` setting does.
  */
-async function willRequireLogin(session: ClusterSession): Promise<boolean> {
+async function willRequireLogin(session: AccountSession): Promise<boolean> {
   const { nodes: secrets, operators } = secretsOf(session);
   const { service, access } = session.release;
   if (await requireCapability(service, 'backup').requiresLogin({ secrets, operators })) return true;

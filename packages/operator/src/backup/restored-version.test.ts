@@ -1,10 +1,11 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { manageBackups } from './backup.js';
 import * as images from '../provisioned/session/choose-image.js';
 import { BackupAccount } from '../testing/backup-account.js';
 import { clusterTags, recordedSession } from '../testing/recorded-session.js';
 import { restore } from './restore.js';
 import { refuseDamagingRestore } from './restored-version.js';
+import { runCommand } from '../testing/run-commands.js';
+import { backupCommand } from '../commands/backup/index.js';
 
 const findDataDamage = () => ({ because: 'members diverge', instead: '1.9.0' });
 const image = { image: { id: 'ami-other' }, serviceVersion: '1.8.1' } as never;
@@ -13,7 +14,7 @@ const refusal = { reasons: ['unsafe-version'] };
 test('a restore refuses a damaging version that its backup lacks, before its confirmation', async () => {
   const account = new BackupAccount();
   const confirm = vi.fn(() => Promise.resolve(false));
-  await manageBackups(account.session, { does: 'take' }, confirm);
+  await runCommand(backupCommand, account.session, {}, confirm);
   account.running = 0;
   account.volumes.clear();
   const { release } = account.session;

@@ -7,7 +7,7 @@ import {
 } from '@moult/aws/internal';
 import { CommandFailed, requireCapability } from '@moult/service';
 import { clusterPrefix } from '../provisioned/engine/open-cluster.js';
-import { clusterId, type ClusterSession } from '../provisioned/session/cluster-session.js';
+import { clusterId, type AccountSession } from '../provisioned/session/cluster-session.js';
 import { openBackupKeys } from '../provisioned/stack/archive.js';
 
 /** Data that can be restored: a backup, or a safety copy that an upgrade took before replacing a node. */
@@ -26,7 +26,7 @@ export interface Restorable {
 
 /** The backups of the session's cluster, or of the cluster with its name in another environment. */
 export function backupsOf(
-  session: ClusterSession,
+  session: AccountSession,
   environment: string = session.config.environment,
 ): BackupStore {
   const { clients, stateBucket: bucket } = session;
@@ -40,7 +40,7 @@ export function backupsOf(
  * @throws {CommandFailed} (4) if there is none.
  */
 export async function findBackup(
-  session: ClusterSession,
+  session: AccountSession,
   { environment, id }: { readonly environment: string; readonly id: string | undefined },
 ): Promise<BackupManifest> {
   const { complete } = await backupsOf(session, environment).list();
@@ -52,7 +52,7 @@ export async function findBackup(
 }
 
 /** Deletes backups with their volume snapshots, and the snapshots that interrupted backups have left. Call it under the cluster's lease and the backup lease. */
-export async function deleteBackups(session: ClusterSession, ids: readonly string[]): Promise<void> {
+export async function deleteBackups(session: AccountSession, ids: readonly string[]): Promise<void> {
   const store = backupsOf(session);
   for (const id of ids) await store.delete(id);
   if (requireCapability(session.release.service, 'backup').method !== 'volume') return;

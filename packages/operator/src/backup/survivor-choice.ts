@@ -9,7 +9,11 @@ import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { errorMessage, type ObservedGuest } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type LogPosition, requireCapability } from '@moult/service';
 import { buildConnectionTarget } from '../provisioned/rollout/open-run.js';
-import { type ClusterSession, recordsLocation } from '../provisioned/session/cluster-session.js';
+import {
+  type ClusterSession,
+  recordsLocation,
+  type AccountSession,
+} from '../provisioned/session/cluster-session.js';
 import type { LeasedSession } from '../provisioned/stack/with-cluster-lease.js';
 import type { Member } from './members.js';
 import { RestoreNodes } from './restore-nodes.js';
@@ -122,7 +126,7 @@ export async function readBackupPosition(
 }
 
 /** Lists the backups of the survivors' own history: those since the cluster was created, last restored, or had its data converted. */
-async function listComparableBackups(session: ClusterSession): Promise<readonly BackupManifest[]> {
+async function listComparableBackups(session: AccountSession): Promise<readonly BackupManifest[]> {
   const [{ s3 }, records] = [session.clients, recordsLocation(session)];
   const { entries } = await new S3RestoreJournal(s3, records).read();
   const plans = await readAcceptedPlans(s3, records);

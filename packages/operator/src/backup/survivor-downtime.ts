@@ -1,7 +1,6 @@
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { Observation } from '@moult/rolling-upgrade/internal';
 import { requireCapability } from '@moult/service';
-import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 import { defaults } from '../provisioned/session/resolve-settings.js';
 import {
   describeThroughput,
@@ -9,10 +8,11 @@ import {
   formatDuration,
   readInstanceBandwidth,
 } from './downtime-estimate.js';
+import type { AccountSession } from '../provisioned/session/cluster-session.js';
 
 /** Prints how long a recovery keeps the cluster down. Unlike the restore of a backup, it can prepare nothing while the members run. */
 export async function sayRecoveryDowntime(
-  session: ClusterSession,
+  session: AccountSession,
   stack: ClusterDescription,
   seen: Observation,
   candidates: readonly string[],

@@ -17,9 +17,11 @@ import { chooseRepairDeployment, recreateVolumes } from '../provisioned/rollout/
 import { observeStack } from '../provisioned/rollout/stack-target.js';
 import {
   clusterLabel,
-  type ClusterSession,
   recordsLocation,
   recordsOf,
+  type CommandSession,
+  type AccountSession,
+  type ClusterSession,
 } from '../provisioned/session/cluster-session.js';
 import { defaults } from '../provisioned/session/resolve-settings.js';
 import { type LeasedSession, withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
@@ -54,7 +56,7 @@ interface Confirmed {
 }
 
 /** Rebuilds a cluster that has lost its quorum from the data of one surviving member. It resumes an unfinished recovery. */
-export async function recoverFromSurvivor(session: ClusterSession, request: RecoveryRequest): Promise<void> {
+export async function recoverFromSurvivor(session: CommandSession, request: RecoveryRequest): Promise<void> {
   const { service } = session.release;
   if (!canRecover(service))
     throw CommandFailed.of('not-supported', 1, `Moult cannot recover ${service.name} from a survivor.`);
@@ -110,7 +112,7 @@ function findUnreachable({ cloud, guests }: Observation): Observation['cloud']['
 
 /** Safety rule: a recovery is refused while a quorum can repair the cluster, and does not choose a source while a repair would lose nothing. Pure. */
 function beginRecovery(
-  { hints, release }: ClusterSession,
+  { hints, release }: AccountSession,
   stack: ClusterDescription,
   seen: Observation,
   node: string | undefined,
@@ -172,7 +174,7 @@ function resumeRecovery(
 }
 
 /** A text that changes with every restore and every run. */
-async function identifyHistory(session: ClusterSession): Promise<string> {
+async function identifyHistory(session: AccountSession): Promise<string> {
   const { entries } = await new S3RestoreJournal(session.clients.s3, recordsLocation(session)).read();
   return JSON.stringify([entries.length, (await observeCurrentRun(recordsOf(session))).pointer.record]);
 }

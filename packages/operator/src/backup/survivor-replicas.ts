@@ -4,18 +4,18 @@ import type { Observation } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { classifyLoss } from '../provisioned/rollout/lost-replicas.js';
 import { diagnoseStack } from '../provisioned/rollout/repair-advice.js';
-import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 import type { RestoreNodes } from './restore-nodes.js';
 import { hasStarted } from './restore-run.js';
 import { stopAndSnapshot } from './restore-stages.js';
 import { completeOrHalt } from './survivor-choice.js';
+import type { AccountSession } from '../provisioned/session/cluster-session.js';
 
 /**
  * Plans the recovery of a partitioned service, in which every survivor keeps its data. Safety rule: it needs a surviving replica of each
  * part, and is refused for a single node, whose rebuild needs no downtime. Pure.
  */
 export function planReplicaRecovery(
-  { hints, release: { service } }: ClusterSession,
+  { hints, release: { service } }: AccountSession,
   { stack, seen }: { readonly stack: ClusterDescription; readonly seen: Observation },
   entry: RestoreEntry | null,
   node: string | undefined,

@@ -11,9 +11,14 @@ import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { type BackupSupport, CommandFailed, requireCapability } from '@moult/service';
 import type { ObservedCluster } from '../provisioned/engine/open-cluster.js';
 import { openObservedCluster } from '../provisioned/rollout/open-run.js';
-import type { CommandSession } from '../provisioned/session/admit-session.js';
 import { accessContext } from '../provisioned/session/cluster-secrets.js';
-import { clusterId, type ClusterSession, secretsOf } from '../provisioned/session/cluster-session.js';
+import {
+  clusterId,
+  type ClusterSession,
+  secretsOf,
+  type CommandSession,
+  type AccountSession,
+} from '../provisioned/session/cluster-session.js';
 import { type LeasedSession, withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
 import { takeSnapshot } from './backup-content.js';
 import { runWhenLeaseIsFree, withBackupLease } from './backup-leases.js';
@@ -160,7 +165,7 @@ async function readDataFormat(
  * @throws {CommandFailed} (4)
  */
 async function checkAlarms(
-  { say, hints }: ClusterSession,
+  { say, hints }: AccountSession,
   { observationPorts, reach }: ObservedCluster,
 ): Promise<void> {
   const alarms = (await observationPorts.driver.look(reach.nodes)).unsafe.filter(
@@ -179,7 +184,7 @@ async function checkAlarms(
 }
 
 /** Protects a stored backup's image, and deletes expired backups. Call it under the lease. */
-async function finishBackup(session: ClusterSession, manifest: BackupManifest): Promise<BackupManifest> {
+async function finishBackup(session: AccountSession, manifest: BackupManifest): Promise<BackupManifest> {
   const { imageId } = manifest;
   // Protects the backup's image from `image prune`. A failure is only a warning, because any image of the same minor version can restore
   // the backup.
@@ -191,7 +196,7 @@ async function finishBackup(session: ClusterSession, manifest: BackupManifest): 
 }
 
 /** Deletes expired and incomplete backups. Safety rule: the backup `stored` remains, even if it has expired while it was taken. */
-async function deleteExpired(session: ClusterSession, stored: string): Promise<void> {
+async function deleteExpired(session: AccountSession, stored: string): Promise<void> {
   const { complete, incomplete } = await backupsOf(session).list();
   const expired = complete.filter(
     ({ id, expires }) => id !== stored && Date.parse(expires) < session.now().getTime(),

@@ -10,7 +10,7 @@ import { guardFound, nothingYet, type Plan, replay } from '@moult/rolling-upgrad
 import { CommandFailed, requireCapability } from '@moult/service';
 import { clusterPrefix } from '../provisioned/engine/open-cluster.js';
 import { isOut } from '../provisioned/engine/rebuild-member.js';
-import { clusterId, type ClusterSession } from '../provisioned/session/cluster-session.js';
+import { clusterId, type AccountSession } from '../provisioned/session/cluster-session.js';
 import { secretStores } from '../provisioned/session/cluster-stores.js';
 import { readEntries } from '../state/current-run.js';
 import { keptMs, listLocalSnapshots } from '../rollout/local-snapshots.js';
@@ -39,7 +39,7 @@ export function timeId(time: Date): string {
  * were deleted with them.
  */
 export async function upgradeCopies(
-  session: ClusterSession,
+  session: AccountSession,
   environment: string,
 ): Promise<readonly Restorable[]> {
   const { clients, release, stateBucket: bucket } = session;
@@ -76,7 +76,7 @@ export async function upgradeCopies(
 
 /** Finds a copy to restore, with the original values of the settings that a run had changed when it was taken. */
 export async function findCopy(
-  session: ClusterSession,
+  session: AccountSession,
   environment: string,
   id: string,
 ): Promise<Restorable | undefined> {
@@ -148,7 +148,7 @@ function findDataVersion(installing: Plan, own: Plan | undefined): string {
   return own?.conversion?.way === 'forth' ? own.conversion.from : installing.serviceVersion;
 }
 
-async function listCopies(session: ClusterSession, environment: string): Promise<readonly Copy[]> {
+async function listCopies(session: AccountSession, environment: string): Promise<readonly Copy[]> {
   const support = requireCapability(session.release.service, 'backup');
   if (support.listReplicaSets !== undefined)
     return groupByRestore(await listVolumeCopies(session, environment));
@@ -174,7 +174,7 @@ function groupByRestore(copies: readonly Copy[]): readonly Copy[] {
   return [...sets.values()];
 }
 
-async function listVolumeCopies(session: ClusterSession, environment: string): Promise<readonly Copy[]> {
+async function listVolumeCopies(session: AccountSession, environment: string): Promise<readonly Copy[]> {
   const all = await listVolumeSnapshots(session.clients.ec2Reads, { ...clusterId(session), environment });
   return all.flatMap(({ id: snapshot, state, plan, node, at, sizeGiB }) =>
     plan === undefined || state !== 'completed'
@@ -183,7 +183,7 @@ async function listVolumeCopies(session: ClusterSession, environment: string): P
   );
 }
 
-async function listLocalCopies({ folder }: ClusterSession, environment: string): Promise<readonly Copy[]> {
+async function listLocalCopies({ folder }: AccountSession, environment: string): Promise<readonly Copy[]> {
   const all = await listLocalSnapshots(join(folder, '..', '..', environment, basename(folder)));
   return all
     .filter(({ kind }) => kind !== 'partial')

@@ -1,10 +1,10 @@
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { observeDataVersions } from '../provisioned/rollout/data-versions.js';
 import { chooseImage } from '../provisioned/session/choose-image.js';
-import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 import { announceBackup, chooseBackup, explainNoBackup } from '../rollout/backup-choice.js';
 import { assessVersionStep } from '../rollout/version-step.js';
 import { backUpBeforeChange } from './backup.js';
+import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 
 /**
  * Takes a backup if `rollback` cannot undo the step from the members' versions to the image of the applied stack. `requested` is the

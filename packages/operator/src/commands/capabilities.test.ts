@@ -3,8 +3,8 @@ import { recordedSession } from '../testing/recorded-session.js';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 import { create } from '../provisioned/rollout/create.js';
 import { upgrade } from '../provisioned/rollout/operate.js';
-import { renewCertificates } from './renew-certificates/renew-certificates.js';
 import { runProvisioned as connect } from './connect/run.js';
+import { renewCertificates } from '../testing/run-commands.js';
 
 test.each<[string, string, (session: ClusterSession) => Promise<unknown>]>([
   ['create', 'provisioning', create],

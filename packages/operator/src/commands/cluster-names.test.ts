@@ -12,8 +12,8 @@ import { refuseOtherService } from '../provisioned/session/cluster-owner.js';
 import { selectHintOptions } from '../provisioned/session/hint-options.js';
 import { locateByRelease } from '../locate/by-release.js';
 import { applyStack } from '../provisioned/rollout/apply-stack.js';
-import { destroy } from './destroy/destroy.js';
 import { storesOf } from '../provisioned/session/cluster-session.js';
+import { destroy, admitStep } from '../testing/run-commands.js';
 
 const record = 'moult/prod/orders/service';
 const orders = { environment: 'prod', cluster: 'orders' };
@@ -103,14 +103,14 @@ test('applying a stack records the service, also over a record that has no resou
   const { session, store } = named('orders', volumesOf({ cluster: 'billing' }));
   store.objects.set(record, 'etcd\n');
   // The command fails because the fake Terraform writes no state, but only after it has recorded the cluster's service.
-  await applyStack(session).catch(() => undefined);
+  await applyStack(admitStep(session)).catch(() => undefined);
   expect(store.objects.get(record)).toBe('consul\n');
 });
 
 test('applying a stack refuses a name that another service has claimed since the session opened', async () => {
   const { session, store, writes } = named('orders', volumesOf(orders));
   store.objects.set(record, 'etcd\n');
-  await expect(applyStack(session)).rejects.toMatchObject({ reasons: ['other-service'] });
+  await expect(applyStack(admitStep(session))).rejects.toMatchObject({ reasons: ['other-service'] });
   expect(writes).toEqual([]);
 });
 
@@ -120,7 +120,7 @@ test.each([
   ['a', { cluster: 'a-clients' }],
 ])('a new cluster %s is refused if its resource names are taken', async (cluster, other) => {
   const { session, writes } = named(cluster, volumesOf(other));
-  await expect(applyStack(session)).rejects.toMatchObject({ reasons: ['name-taken'] });
+  await expect(applyStack(admitStep(session))).rejects.toMatchObject({ reasons: ['name-taken'] });
   expect(writes).toEqual([]);
 });
 
@@ -134,7 +134,7 @@ const neighbours: AwsAnswers = {
 
 test('clean-up before a creation leaves the resources of other clusters', async () => {
   const { session, writes } = named('a-b', neighbours);
-  await applyStack(session).catch(() => undefined);
+  await applyStack(admitStep(session)).catch(() => undefined);
   expect(writes).toEqual([]);
 });
 

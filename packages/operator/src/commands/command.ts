@@ -2,9 +2,10 @@ import type { Adopted } from '../adopted/with-managed.js';
 import type { DefinedCluster } from '../locate/defined-cluster.js';
 import type { LocatedCluster, StartTraits } from '../locate/located-cluster.js';
 import type { Frontend } from '../messages/frontend.js';
-import type { ClusterSession } from '../provisioned/session/cluster-session.js';
+import type { ClusterSession, CommandSession } from '../provisioned/session/cluster-session.js';
 import type { SessionOptions } from '../provisioned/session/open-session.js';
 import type { Confirm } from '../rollout/confirm-write-loss.js';
+import type { OperationCommand } from '../state/operation.js';
 
 /** How the command line names a cluster: `moult COMMAND ENV`, `RELEASE COMMAND`, or `moult cluster COMMAND NAME`. */
 export type Spelling = 'adopted' | 'defined' | 'release';
@@ -22,6 +23,16 @@ export interface OptionDeclaration {
   readonly isRequired?: true;
   /** The spellings that have this option. Default: all. */
   readonly spellings?: readonly Spelling[];
+}
+
+/** The options of a request that every run obeys. */
+export interface RunOptions {
+  /** Whether a test key is written while nodes are replaced. */
+  readonly writes?: boolean | undefined;
+  /** The names of the state that may be lost. */
+  readonly acceptLoss?: readonly string[] | undefined;
+  /** The names of the data that may be unavailable while a node is stopped. */
+  readonly acceptDowntime?: readonly string[] | undefined;
 }
 
 /** The part of a command that help, completion and the parser need. Loading it loads no AWS client. */
@@ -62,12 +73,19 @@ export interface Implementation<Request, Result> {
   ) => Promise<Result> | undefined;
   /** Replaces `runProvisioned` in a command that needs no existing cluster. */
   readonly runInAccount?: (options: SessionOptions, request: Request) => Promise<Result>;
+  /** Replaces `runProvisioned` in a command that declares its `admission`. */
+  readonly runAdmitted?: (cluster: OpenProvisioned<CommandSession>, request: Request) => Promise<Result>;
   readonly runProvisioned?: (cluster: OpenProvisioned, request: Request) => Promise<Result>;
   readonly runAdopted?: (cluster: OpenAdopted, request: Request) => Promise<Result>;
 }
 
 /** A command on one cluster. */
 export interface Command<Request, Result = void> extends Declaration {
+  /**
+   * Its row in the admission table, which `execute` consults. Omit it if the command only reads, or if its row depends on the cluster's
+   * state, as that of `apply` does. Its session then cannot take the lease until the command has been admitted.
+   */
+  readonly admission?: (request: Request, cluster: { readonly isThrowaway: boolean }) => OperationCommand;
   readonly load: () => Promise<Implementation<Request, Result>>;
 }
 
@@ -82,9 +100,9 @@ interface OpenCluster {
   readonly confirm: Confirm;
 }
 
-/** A cluster that Moult has created, as a command receives it. */
-export interface OpenProvisioned extends OpenCluster {
-  readonly session: ClusterSession;
+/** A cluster that Moult has created, as a command receives it. A command names the narrowest session that it needs. */
+export interface OpenProvisioned<Session = ClusterSession> extends OpenCluster {
+  readonly session: Session;
 }
 
 /** An adopted cluster, as a command receives it. */

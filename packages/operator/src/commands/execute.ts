@@ -1,7 +1,7 @@
 import { terminalLine } from '@moult/image-builder/internal';
 import { CommandFailed } from '@moult/service';
 import type { LocatedAdopted, LocatedCluster } from '../locate/located-cluster.js';
-import { type RunOptions, withAccountOptions, withAdopted, withProvisioned } from './open-cluster.js';
+import { withAccountOptions, withAdopted, withProvisioned } from './open-cluster.js';
 import {
   mergeOutcome,
   mergeResult,
@@ -14,9 +14,19 @@ import type { Interrupts } from '../messages/interrupts.js';
 import { CommandStopped, reportOutcome, stopCodes } from '../messages/outcome.js';
 import type { CommandHints } from '../messages/command-hints.js';
 import { ClusterError } from './api.js';
-import { type Command, type Declaration, findOptionKey, type Implementation } from './command.js';
+import {
+  type Command,
+  type Declaration,
+  findOptionKey,
+  type Implementation,
+  type OpenProvisioned,
+  type RunOptions,
+  type OpenAdopted,
+} from './command.js';
 import type { ChangeResult, NextStep } from './results.js';
 import { toFailure } from './to-failure.js';
+import { admitAdopted } from '../adopted/with-adopted-lease.js';
+import { admitSession } from '../provisioned/session/admit-session.js';
 
 /** The caller of a command: the command line, a program or the rehearsal. */
 export interface Caller {
@@ -30,6 +40,8 @@ export interface Caller {
     prompt: { readonly next: string; readonly signal: AbortSignal },
   ) => Promise<boolean>;
 }
+
+type LoadedCommand<Request, Result> = Command<Request, Result> & Implementation<Request, Result>;
 
 /** A command that has reached its goal. */
 export interface Execution<Result> {
@@ -99,7 +111,7 @@ export async function execute<Request extends object, Result>(
 }
 
 function openAndRun<Request extends RunOptions, Result>(
-  command: Declaration & Implementation<Request, Result>,
+  command: LoadedCommand<Request, Result>,
   request: Request,
   {
     located,
@@ -115,22 +127,42 @@ function openAndRun<Request extends RunOptions, Result>(
     variables,
     confirm: (question: string) => caller.confirm(question, { next: `${hints.again} --yes`, signal }),
   });
-  const { runAdopted, runInAccount, runProvisioned } = command;
+  const { runAdopted, runInAccount } = command;
   const start = { ...command, frontend };
   if (located.kind === 'adopted') {
     // Safety rule: any other command is refused, also `destroy`, because Moult does not own an adopted cluster's resources.
     if (runAdopted === undefined) throw createAdoptedRefusal(command, located);
     return withAdopted(located, start, (adopted) =>
-      runAdopted({ ...adopted, ...describe(adopted.account.interrupts) }, request),
+      admitAndRun(command, { ...adopted, ...describe(adopted.account.interrupts) }, request),
     );
   }
   if (runInAccount !== undefined)
     return withAccountOptions(located, start, (options) => runInAccount(options, request));
-  if (runProvisioned === undefined)
+  if (!command.clusters.includes('provisioned'))
     throw CommandFailed.of('not-supported', 4, `${command.name} applies only to adopted clusters.`);
   return withProvisioned(located, { ...start, run: request }, (session) =>
-    runProvisioned({ session, ...describe(session.interrupts) }, request),
+    admitAndRun(command, { session, ...describe(session.interrupts) }, request),
   );
+}
+
+/**
+ * Runs a command on an open cluster.
+ * @throws {CommandFailed} (4) if an unfinished operation refuses its row.
+ */
+export async function admitAndRun<Request, Result>(
+  { name, admission, runAdmitted, runAdopted, runProvisioned }: LoadedCommand<Request, Result>,
+  cluster: OpenAdopted | OpenProvisioned,
+  request: Request,
+): Promise<Result> {
+  if ('account' in cluster) {
+    if (runAdopted === undefined) throw new Error(`${name} is not implemented.`);
+    if (admission !== undefined) await admitAdopted(cluster, admission(request, { isThrowaway: false }));
+    return runAdopted(cluster, request);
+  }
+  if (runProvisioned !== undefined) return runProvisioned(cluster, request);
+  if (admission === undefined || runAdmitted === undefined) throw new Error(`${name} is not implemented.`);
+  const row = admission(request, { isThrowaway: cluster.session.lifetime.kind === 'throwaway' });
+  return runAdmitted({ ...cluster, session: await admitSession(cluster.session, row) }, request);
 }
 
 function createAdoptedRefusal(command: Declaration, { definition, name }: LocatedAdopted): CommandFailed {

@@ -10,19 +10,10 @@ import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 import type { SessionOptions } from '../provisioned/session/open-session.js';
 import { withOpenSession, withStartedCommand } from '../provisioned/session/start-command.js';
 import type { LocatedAdopted, LocatedProvisioned, StartTraits } from '../locate/located-cluster.js';
+import type { RunOptions } from './command.js';
 
 /** A command that is about to start, and its caller. */
 type Start = StartTraits & { readonly frontend: Frontend };
-
-/** The options of a request that every run obeys. */
-export interface RunOptions {
-  /** Whether a test key is written while nodes are replaced. */
-  readonly writes?: boolean | undefined;
-  /** The names of the state that may be lost. */
-  readonly acceptLoss?: readonly string[] | undefined;
-  /** The names of the data that may be unavailable while a node is stopped. */
-  readonly acceptDowntime?: readonly string[] | undefined;
-}
 
 /** Runs `work` with the options for opening a session, without reading the cluster. */
 export function withAccountOptions<Value>(

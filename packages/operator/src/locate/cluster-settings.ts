@@ -13,7 +13,7 @@ import type { ResolvedCluster } from '../definition/resolved.js';
 import { describeOperation } from '../state/describe-operation.js';
 import { readSettingsChange, replaySettings } from '../state/settings-record.js';
 import { openObservedCluster } from '../provisioned/rollout/open-run.js';
-import { type ClusterSession, recordsOf } from '../provisioned/session/cluster-session.js';
+import { recordsOf, type ClusterSession } from '../provisioned/session/cluster-session.js';
 import { cautionLine } from '../messages/plan-lines.js';
 import { describeAcceptedLoss, refuseLoss } from '../rollout/state-at-risk.js';
 import { mergeClusterSettings } from './defined-release.js';

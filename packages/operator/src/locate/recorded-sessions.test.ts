@@ -9,6 +9,7 @@ import { releaseName, writeDeployment } from '../state/deployment-record.js';
 import { decideChange } from '../commands/apply/provisioned-change.js';
 import { readRunning } from './running.js';
 import { loadRecordedSession } from './recorded-sessions.js';
+import { admitStep } from '../testing/run-commands.js';
 
 const deploy = (version: string) => ({
   definition: resolved(version, { name: 'consul', service: { name: 'consul', version, settings: {} } }),
@@ -61,7 +62,7 @@ test('after an aborted upgrade, SSH is opened with the definition that Terraform
     throw new Error(`${release} for ${operatorCidr}`);
   };
   const recorded = (loaded.recorded ?? []).map((one) => ({ ...one, synthesise }));
-  await expect(openSsh({ ...loaded, release: { ...loaded.release, synthesise }, recorded })).rejects.toThrow(
-    `${releaseName(current)} for 10.7.0.2/32`,
-  );
+  await expect(
+    openSsh(admitStep({ ...loaded, release: { ...loaded.release, synthesise }, recorded })),
+  ).rejects.toThrow(`${releaseName(current)} for 10.7.0.2/32`);
 });

@@ -6,22 +6,35 @@ import {
   type ClusterSession,
   readCurrentStackState,
   recordsOf,
+  type CommandSession,
+  clusterLabel,
+  type AccountSession,
 } from '../provisioned/session/cluster-session.js';
 import { observeCurrentRun, runUnderWay } from '../state/current-run.js';
 import { type DefinedCluster, definedConfig } from './defined-cluster.js';
 import { toDeployment } from './defined-release.js';
-import { type Deployed, releaseName, settledDeployment } from '../state/deployment-record.js';
+import {
+  type Deployed,
+  releaseName,
+  settledDeployment,
+  type DeploymentRecord,
+  readDeployment,
+} from '../state/deployment-record.js';
 import { findLocalImageId } from './pinned-image.js';
 import { readRunning } from './running.js';
+import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
+import { isOngoing } from '../rollout/situation.js';
+import { isLockedOut } from '../provisioned/stack/choose-spec.js';
+import { applyStack } from '../provisioned/rollout/apply-stack.js';
 
 /**
  * Returns a session for the recorded deployment: the target of an unfinished run, or else the one that the nodes run. Without a deployment
  * record, it returns `opened` unchanged.
  */
-export async function loadRecordedSession(
+export async function loadRecordedSession<Session extends ClusterSession>(
   cluster: DefinedCluster,
-  opened: ClusterSession,
-): Promise<ClusterSession> {
+  opened: Session,
+): Promise<Session> {
   const [{ record, releases, dataReleases }, last] = await Promise.all([
     readRunning(opened),
     observeCurrentRun(recordsOf(opened)),
@@ -50,7 +63,7 @@ export async function loadRecordedSession(
  */
 export async function withRunningKeyPair(
   cluster: DefinedCluster,
-  opened: ClusterSession,
+  opened: AccountSession,
 ): Promise<DefinedCluster> {
   const keyPair = (await readCurrentStackState(opened))?.description?.choices?.keyPair;
   if (keyPair === undefined) return cluster;
@@ -59,11 +72,11 @@ export async function withRunningKeyPair(
 }
 
 /** Returns a session that moves the cluster to the deployment `to`, with `from` as the target of a rollback. */
-export function deployedSession(
+export function deployedSession<Session extends ClusterSession>(
   cluster: DefinedCluster,
-  opened: ClusterSession,
+  opened: Session,
   { to, from }: { readonly to: Deployed; readonly from: Deployed | null },
-): ClusterSession {
+): Session {
   const release = buildDeployment(cluster, to);
   // A volume cannot shrink, so a rollback keeps its size.
   const sizeGiB = Math.max(to.definition.volume.sizeGiB, from?.definition.volume.sizeGiB ?? 0);
@@ -91,7 +104,7 @@ function buildDeployment(
  */
 export async function resolveWantedDeployment(
   cluster: DefinedCluster,
-  session: ClusterSession,
+  session: AccountSession,
 ): Promise<Deployed> {
   const { definition, pinned, hints } = cluster;
   const { account, clients, config } = session;
@@ -107,4 +120,26 @@ export async function resolveWantedDeployment(
   throw missing(
     `The pinned image ${pinned.imageId} is in ${pinned.region} of the account ${pinned.account}, and has no copy here yet.`,
   );
+}
+
+/** Allows SSH from this machine without changing the definition, so that the members can be checked before anything else is changed. */
+export async function openRecordedSsh(cluster: DefinedCluster, opened: CommandSession): Promise<void> {
+  const session = await loadRecordedSession(cluster, opened);
+  const { stack, situation } = await readProvisioned(session);
+  // Terraform is not applied during an unfinished run, because a rollback first resumes that run, which opens SSH itself.
+  if (stack !== null && !isOngoing(situation) && (await isLockedOut(session, stack)))
+    await applyStack(session);
+}
+
+/** Reads the deployment record. Throws {@link CommandFailed} (4) if there is none. */
+export async function requireRecord(session: AccountSession): Promise<DeploymentRecord> {
+  const record = await readDeployment(recordsOf(session));
+  if (record === null) throw createNoClusterRefusal(session);
+  return record;
+}
+
+/** The refusal of a command that needs a cluster created from a definition. Pure. */
+export function createNoClusterRefusal({ config, hints }: AccountSession): CommandFailed {
+  const because = `${clusterLabel(config)} does not exist, or was not created from a definition.`;
+  return CommandFailed.of('no-cluster', 4, because, hints.other('apply'));
 }

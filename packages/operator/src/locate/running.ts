@@ -1,7 +1,7 @@
 import { listClusterInstances, parseVolumeUse, tagKeys, tagOf } from '@moult/aws/internal';
 import { CommandFailed } from '@moult/service';
 import type { ClusterSource } from '../definition/resolved.js';
-import { clusterId, type ClusterSession, recordsOf } from '../provisioned/session/cluster-session.js';
+import { clusterId, recordsOf, type AccountSession } from '../provisioned/session/cluster-session.js';
 import { listInitialisedVolumes } from '../provisioned/stack/initialised-volumes.js';
 import {
   type DeploymentRecord,
@@ -27,7 +27,7 @@ export interface Running {
 }
 
 /** Reads what an environment runs. Changes nothing. */
-export async function readRunning(session: ClusterSession): Promise<Running> {
+export async function readRunning(session: AccountSession): Promise<Running> {
   const [record, instances] = await Promise.all([
     readDeployment(recordsOf(session)),
     listClusterInstances(session.clients.ec2Reads, clusterId(session)),
@@ -42,7 +42,7 @@ export async function readRunning(session: ClusterSession): Promise<Running> {
   };
 }
 
-async function readData(session: ClusterSession): Promise<Pick<Running, 'dataReleases' | 'exists'>> {
+async function readData(session: AccountSession): Promise<Pick<Running, 'dataReleases' | 'exists'>> {
   const volumes = (await listInitialisedVolumes(session)).filter(
     ({ State }) => State !== 'deleting' && State !== 'deleted',
   );
@@ -60,7 +60,7 @@ async function readData(session: ClusterSession): Promise<Pick<Running, 'dataRel
  * The definition that an environment runs, or that last wrote its kept data, with its files. Null if it does not exist.
  * @throws {CommandFailed} (4) if the cluster was not created from a definition.
  */
-export async function readRunningSource(session: ClusterSession): Promise<ClusterSource | null> {
+export async function readRunningSource(session: AccountSession): Promise<ClusterSource | null> {
   const { record, releases, dataReleases, exists } = await readRunning(session);
   if (!exists) return null;
   if (record !== null)

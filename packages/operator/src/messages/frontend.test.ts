@@ -1,7 +1,6 @@
 import type { RunEvent } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
 import { adoptedTarget } from '../adopted/adopted-target.js';
-import { assignCluster } from '../rollout/admit-action.js';
 import { planRollout } from '../rollout/plan-rollout.js';
 import { startRun } from '../rollout/run-rollout.js';
 import { adoptedScenario, managedOf } from '../testing/adopted-scenario.js';
@@ -19,7 +18,7 @@ test("the front end receives the events and the end of an adopted cluster's upgr
   const frontend = createTestFrontend({ onResult: (one) => recorded.data.push(one) });
   const onEvent = (event: RunEvent) => void recorded.events.push(event);
   await startRun(
-    assignCluster({ ...managed, runner: { ...managed.runner, report: 'off', frontend, onEvent } }, 'upgrade'),
+    { ...managed, runner: { ...managed.runner, report: 'off', frontend, onEvent } }.forCommand('upgrade'),
     {
       target,
       planned,

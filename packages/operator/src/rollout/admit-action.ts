@@ -1,5 +1,5 @@
 import { CommandFailed } from '@moult/service';
-import { type Operation, type OperationCommand, runOf } from '../state/operation.js';
+import { type Operation, runOf } from '../state/operation.js';
 import { admitCommand } from '../state/with-operation.js';
 import type { AdmittedCluster, ManagedCluster, PlannedRollout } from './managed-cluster.js';
 import { type ActionCommand, type Actions, nextAction } from './next-action.js';
@@ -21,7 +21,7 @@ export async function decideAction<Kind extends ActionCommand>(
 ): Promise<AdmittedAction<Kind>> {
   const { situation, context, last } = given;
   if (situation.kind === 'stack-lost') throw toFailure(lost(situation, context));
-  const cluster = assignCluster(given, command);
+  const cluster = given.forCommand(command);
   const { unfinished, resumed } = await admitCommand(cluster.scope, { last });
   const resumesRun = resumed.some((one) => runOf(one) !== null);
   const action = nextAction(command, { situation, resumesRun }, context);
@@ -31,13 +31,6 @@ export async function decideAction<Kind extends ActionCommand>(
 
 function toFailure({ reason, exitCode, because, next }: RefusedAction): CommandFailed {
   return CommandFailed.of(reason, exitCode, because, next);
-}
-
-/** Returns the cluster of a command, without reading anything. */
-export function assignCluster(cluster: ManagedCluster, command: OperationCommand): AdmittedCluster {
-  const { records, runner, context } = cluster;
-  const request = { command, release: context.release, previous: context.previous };
-  return cluster.forCommand?.(command) ?? { ...cluster, scope: { records, hints: runner.hints, request } };
 }
 
 /**

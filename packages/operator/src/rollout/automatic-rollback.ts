@@ -2,10 +2,10 @@ import type { RunEnd } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { observeCurrentRun } from '../state/current-run.js';
 import { CommandStopped } from '../messages/outcome.js';
-import type { ManagedCluster } from './managed-cluster.js';
+import type { AdmittedCluster } from './managed-cluster.js';
 
 /** Whether a check has paused a run and requested its rollback. Always false after an interrupt, so that the operator decides. */
-export function isRollbackDue({ runner }: ManagedCluster, end: RunEnd): end is RunEnd & { kind: 'paused' } {
+export function isRollbackDue({ runner }: AdmittedCluster, end: RunEnd): end is RunEnd & { kind: 'paused' } {
   return (
     end.kind === 'paused' && end.check?.rollback === true && runner.interrupts.readStopRequest() === 'none'
   );
@@ -13,7 +13,7 @@ export function isRollbackDue({ runner }: ManagedCluster, end: RunEnd): end is R
 
 /** Rolls back after a firing alarm. Returns the command's stop, or null if the rollback is refused, which leaves the run paused. */
 export async function rollBackAutomatically(
-  cluster: ManagedCluster,
+  cluster: AdmittedCluster,
   because: string,
 ): Promise<CommandStopped | null> {
   const { runner, records } = cluster;

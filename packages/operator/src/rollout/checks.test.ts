@@ -5,7 +5,6 @@ import { adoptedScenario, managedOf } from '../testing/adopted-scenario.js';
 import { isRollbackDue, rollBackAutomatically } from './automatic-rollback.js';
 import { controlRun } from './control-run.js';
 import { observeCurrentRun } from '../state/current-run.js';
-import { assignCluster } from './admit-action.js';
 import type { ManagedCluster } from './managed-cluster.js';
 import { planCluster } from './plan.js';
 import { upgradeRequest } from './plan-rollout.js';
@@ -18,13 +17,14 @@ async function cluster() {
     const session = { ...world.session, account: { ...world.session.account, checks } };
     const target = adoptedTarget(session, world.scenario.release('2'));
     const managed = await managedOf(session);
-    return {
-      ...managed,
-      runner: { ...managed.runner, report: 'off' },
-      preview: () => Promise.resolve({ hasChanges: false, result: {}, target }),
-      check: () => Promise.resolve(target),
-      prepare: () => Promise.resolve(target),
-    };
+    return withSteps(
+      { ...managed, runner: { ...managed.runner, report: 'off' } },
+      {
+        preview: () => Promise.resolve({ hasChanges: false, result: {}, target }),
+        check: () => Promise.resolve(target),
+        prepare: () => Promise.resolve(target),
+      },
+    );
   };
   const resume = async (checks: unknown) => controlRun(await read(checks), { kind: 'resume', because: 'ok' });
   return { ...world, read, resume };
@@ -48,7 +48,9 @@ test('a command that confirms every prompt, as with --yes, approves no node', as
   const { read, stopped } = await cluster();
   const managed = await read(canary);
   await expect(
-    rollOut(assignCluster(managed, 'upgrade'), upgradeRequest(managed), () => Promise.resolve(true)),
+    rollOut(managed.forCommand('upgrade'), upgradeRequest(managed.forCommand('upgrade')), () =>
+      Promise.resolve(true),
+    ),
   ).rejects.toMatchObject(awaitsApproval);
   expect(new Set(stopped).size).toBe(1);
 });
@@ -75,7 +77,8 @@ test('an automatic rollback exits with 3, and a refused one leaves the run pause
   const { read } = await cluster();
   await expect(upgradeCluster(await read(canary))).rejects.toMatchObject(awaitsApproval);
   const managed = await read(canary);
-  const attempt = (rollBack: () => Promise<void>) => rollBackAutomatically({ ...managed, rollBack }, 'alarm');
+  const attempt = (rollBack: () => Promise<void>) =>
+    rollBackAutomatically({ ...managed.forCommand('upgrade'), rollBack }, 'alarm');
   expect(await attempt(() => Promise.reject(CommandFailed.of('no-way-back', 4, 'No downgrade.')))).toBeNull();
   expect((await observeCurrentRun(managed.records)).progress.phase.kind).toBe('paused');
   expect(await attempt(() => Promise.resolve())).toMatchObject({
@@ -85,7 +88,7 @@ test('an automatic rollback exits with 3, and a refused one leaves the run pause
 });
 
 test('no automatic rollback starts after Ctrl-C', async () => {
-  const managed = await (await cluster()).read(canary);
+  const managed = (await (await cluster()).read(canary)).forCommand('upgrade');
   const end = { kind: 'paused', because: '', check: { name: 'alarms', at: 'bake', rollback: true } } as const;
   const interrupts = { ...managed.runner.interrupts, readStopRequest: () => 'safe-point' as const };
   expect(isRollbackDue(managed, end)).toBe(true);
@@ -95,11 +98,11 @@ test('no automatic rollback starts after Ctrl-C', async () => {
 test('a run that keeps the image is not rolled back automatically', async () => {
   const { read } = await cluster();
   const managed = await read(canary);
-  const target = await managed.prepare(null);
+  const target = await managed.forCommand('upgrade').prepare(null);
   const keeping = { ...target, origin: () => Promise.resolve({ keepsImage: true } as const) };
-  await expect(upgradeCluster({ ...managed, prepare: () => Promise.resolve(keeping) })).rejects.toMatchObject(
-    awaitsApproval,
-  );
+  await expect(
+    upgradeCluster(withSteps(managed, { prepare: () => Promise.resolve(keeping) })),
+  ).rejects.toMatchObject(awaitsApproval);
   const rollBack = () => Promise.reject(new Error('a rollback was started'));
-  expect(await rollBackAutomatically({ ...managed, rollBack }, 'alarm')).toBeNull();
+  expect(await rollBackAutomatically({ ...managed.forCommand('upgrade'), rollBack }, 'alarm')).toBeNull();
 });

@@ -21,13 +21,14 @@ async function paused(seen: Partial<ObservedService> = { catchUp }) {
   };
   const read = async (): Promise<ManagedCluster> => {
     const managed = await managedOf(session);
-    return {
-      ...managed,
-      runner: { ...managed.runner, report: 'off' },
-      check: () => Promise.resolve(target),
-      prepare: () => Promise.resolve(target),
-      resume: () => Promise.resolve({ ...deployment, report: { ...deployment.report, observe } }),
-    };
+    return withSteps(
+      { ...managed, runner: { ...managed.runner, report: 'off' } },
+      {
+        check: () => Promise.resolve(target),
+        prepare: () => Promise.resolve(target),
+        resume: () => Promise.resolve({ ...deployment, report: { ...deployment.report, observe } }),
+      },
+    );
   };
   await expect(upgradeCluster(await read())).rejects.toMatchObject({ kind: 'needs-operator' });
   return {

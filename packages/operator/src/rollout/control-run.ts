@@ -15,7 +15,7 @@ import { CommandFailed } from '@moult/service';
 import { runnerClock } from '../account/runner-clock.js';
 import { journalOf, runToResume } from '../state/current-run.js';
 import { describeDeadlines } from './journal.js';
-import type { Deployment, ManagedCluster, Runner } from './managed-cluster.js';
+import type { Deployment, ManagedCluster, Runner, AdmittedCluster } from './managed-cluster.js';
 import { decideAction } from './admit-action.js';
 import { resumeRun } from './run-rollout.js';
 import { describeAcceptedLoss } from './state-at-risk.js';
@@ -36,7 +36,7 @@ export async function controlRun(cluster: ManagedCluster, request: ControlReques
   const { member: memberMs, ...deadlinesMs } = request.deadlinesMs ?? {};
   const { because } = request;
   if (memberMs !== undefined) refuseInvalidMemberMs(cluster, memberMs);
-  const deployment = await raiseDeadlines(cluster, record, { ...request, deadlinesMs });
+  const deployment = await raiseDeadlines(admitted, record, { ...request, deadlinesMs });
   if (memberMs !== undefined) {
     await recordControl(runner, journalOf(records, record.run), {
       kind: 'raise-member-timeout',
@@ -46,7 +46,7 @@ export async function controlRun(cluster: ManagedCluster, request: ControlReques
     runner.say(`the new memberMs is recorded: ${spanText(memberMs)}`);
   }
   if (kind !== 'resume') {
-    if (request.kind === 'abort') await cluster.checkAbort?.();
+    if (request.kind === 'abort') await admitted.checkAbort?.();
     const names = (runner.acceptedLosses ?? []).map((name) => ({ name }));
     const reasons = [because, ...describeAcceptedLoss(names, runner.acceptedLosses)];
     await recordControl(runner, journalOf(records, record.run), { ...request, because: reasons.join(' ') });
@@ -67,7 +67,7 @@ function refuseInvalidMemberMs({ last }: ManagedCluster, memberMs: number): void
  * deadlines that outlast the log from which a member catches up. As in a plan, that never blocks a repair or a rollback.
  */
 async function raiseDeadlines(
-  cluster: ManagedCluster,
+  cluster: AdmittedCluster,
   record: RunRecord,
   { because, deadlinesMs = {} }: ControlRequest,
 ): Promise<Deployment | undefined> {

@@ -9,6 +9,7 @@ import { recordedSession } from '../testing/recorded-session.js';
 import { SimulatedOperator } from '../testing/simulated-operator.js';
 import { terminateInstances } from '../testing/unfinished-operations.js';
 import { refuseDamagingUpgrade } from './damaging-version.js';
+import { admitStep } from '../testing/run-commands.js';
 
 const damagedBy = (damaging: string) => (version: string) =>
   version === damaging ? { because: 'members diverge', instead: '3' } : undefined;
@@ -86,7 +87,7 @@ test('a repair may bring back the only node that has reached such a version', as
   const service = { ...session.release.service, findDataDamage: damagedBy('2') };
   const production = { ...session, release: { ...session.release, service } };
   const check = (origin: object) =>
-    stackTarget(production, { origin } as never)
+    stackTarget(admitStep(production), { origin } as never)
       .checkPlan(planChange('heal'))
       .catch((error: unknown) => error);
   expect(await check({})).toMatchObject({ reasons: ['unsafe-version'] });

@@ -47,12 +47,11 @@ async function statusOf(cluster: ManagedCluster): Promise<RunStatus['finalizatio
 async function aimedAt(world: FinalizableCluster, image: '1' | '2'): Promise<ManagedCluster> {
   const { image: wanted, serviceVersion } = world.scenario.release(image);
   const target = adoptedTarget(world.session, { image: wanted, serviceVersion });
-  return {
-    ...(await world.read()),
+  return withSteps(await world.read(), {
     preview: () => Promise.resolve({ hasChanges: false, result: {}, target }),
     check: () => Promise.resolve(target),
     prepare: () => Promise.reject(new Error('something was changed')),
-  };
+  });
 }
 
 test('an upgrade leaves finalization pending, and finalize records its intent before the change', async () => {
@@ -274,7 +273,7 @@ test('an unfinished finalization blocks another version, also where it is planne
   const cluster = await aimedAt(world, '2');
   await expect(planCluster(cluster)).rejects.toMatchObject(unfinished);
   await expect(upgradeCluster(cluster)).rejects.toMatchObject(unfinished);
-  const { target } = await cluster.preview();
+  const { target } = await cluster.forCommand('plan').preview();
   if (target === null) throw new Error('there is no target');
   const lockedOut = {
     ...cluster,

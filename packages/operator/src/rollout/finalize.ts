@@ -24,7 +24,6 @@ import {
 } from '../state/finalization-record.js';
 import { admitCommand, fenceRuns, withOperation } from '../state/with-operation.js';
 import { createDecline } from '../messages/outcome.js';
-import { assignCluster } from './admit-action.js';
 import { runningVersions } from './finalization-state.js';
 import type { ManagedCluster, Members } from './managed-cluster.js';
 
@@ -79,7 +78,7 @@ export async function finalizeCluster(
   confirm: Confirm,
   backup: FinalizationBackup = { whyNone: adoptedBackups },
 ): Promise<void> {
-  const { runner, records, context, last, scope } = assignCluster(cluster, 'finalize');
+  const { runner, records, context, last, scope } = cluster.forCommand('finalize');
   await admitCommand(scope, { last });
   if (['nothing-yet', 'stack-unfinished', 'stack-lost', 'no-machines'].includes(cluster.situation.kind)) {
     const because = `There is no cluster in ${context.environment} to finalize.`;

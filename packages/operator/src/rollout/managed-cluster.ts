@@ -39,8 +39,21 @@ export interface ManagedCluster {
   readonly situation: Situation;
   readonly context: CommandContext;
 
-  /** Returns this cluster for one command, which is admitted again whenever it takes the lease. Omit if only its runs take it. */
-  forCommand?(command: OperationCommand): AdmittedCluster;
+  /** Returns this cluster for one command, which is admitted again whenever it takes the lease. */
+  forCommand(command: OperationCommand): AdmittedCluster;
+  /** For `status`: prints the members. Returns the fields to add to the JSON result. */
+  describe(): Promise<Described>;
+  /**
+   * Returns the service's finalizer without opening a connection. Null if the service's upgrades need no finalization, or there is no
+   * cluster.
+   */
+  finalizer(): Promise<Finalizer | null>;
+}
+
+/** A cluster as one command sees it. Only this can take the lease. */
+export interface AdmittedCluster extends ManagedCluster {
+  readonly scope: OperationScope;
+
   /** For `plan`: prints the infrastructure changes, and makes none. */
   preview(): Promise<Preview>;
   /** Runs the checks that precede any change. Null if the nodes cannot be planned yet. */
@@ -51,7 +64,7 @@ export interface ManagedCluster {
    */
   prepare(checked: CheckedRollout | null): Promise<Target>;
   /** Returns this cluster with the image from before the last upgrade as its target. Rejects if there is no such image. */
-  previous(): Promise<ManagedCluster>;
+  previous(): Promise<AdmittedCluster>;
   /** Reads the cluster again and rolls it back, unless that would discard writes. Absent if this command must not roll back. */
   readonly rollBack?: (() => Promise<void>) | undefined;
   /** Returns the nodes and connections on which an unfinished run continues. */
@@ -60,18 +73,6 @@ export interface ManagedCluster {
   checkAbort?(): Promise<void>;
   /** Repeats the steps that protect a cluster after its last run, in case that command was killed. Called if a rollout has nothing to do. */
   completeLastRun?(): Promise<void>;
-  /** For `status`: prints the members. Returns the fields to add to the JSON result. */
-  describe(): Promise<Described>;
-  /**
-   * Returns the service's finalizer without opening a connection. Null if the service's upgrades need no finalization, or there is no
-   * cluster.
-   */
-  finalizer(): Promise<Finalizer | null>;
-}
-
-/** A cluster as one command sees it. Only this can begin or resume a run. */
-export interface AdmittedCluster extends ManagedCluster {
-  readonly scope: OperationScope;
 }
 
 /** A diagnosis of the nodes, with the next repair as a command. */

@@ -7,8 +7,8 @@ import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
 import { createStackDeployment } from '../provisioned/rollout/stack-target.js';
 import { description } from '../testing/test-session.js';
 import { cacheEntry, observeCurrentRun, readEntries, journalOf, newRun } from '../state/current-run.js';
-import { assignCluster } from './admit-action.js';
 import { startRun } from './run-rollout.js';
+import { admitStep } from '../testing/run-commands.js';
 
 test('only the first of two runs that were planned from the same state begins', async () => {
   const { session } = recordedSession();
@@ -41,9 +41,9 @@ test('a rollout does not begin if another run began after it was planned', async
   const cluster = await readProvisioned({ ...session, onEvent });
   const other = { run: 'run-a', intent: 'upgrade', release: 'infra-v2', by: 'grace', since: '2026-01-01' };
   store.objects.set('moult/prod/consul/current.json', JSON.stringify(other));
-  const target = { deployment: createStackDeployment(session, { description }) };
+  const target = { deployment: createStackDeployment(admitStep(session), { description }) };
   const rollout = { target, planned, last: cluster.last } as Parameters<typeof startRun>[1];
-  await expect(startRun(assignCluster(cluster, 'upgrade'), rollout)).rejects.toMatchObject({ exitCode: 3 });
+  await expect(startRun(cluster.forCommand('upgrade'), rollout)).rejects.toMatchObject({ exitCode: 3 });
   expect(writes).toEqual([]);
 });
 

@@ -16,10 +16,10 @@ import { configuredChecks } from './checks/runner-checks.js';
 import { renameRoles } from '../messages/role-names.js';
 import type {
   CheckedRollout,
-  ManagedCluster,
   PlannedRollout,
   RolloutRequest,
   Target,
+  AdmittedCluster,
 } from './managed-cluster.js';
 import { describeAcceptedLoss, listAcceptedRevivals, refuseLoss, selectLost } from './state-at-risk.js';
 
@@ -91,7 +91,7 @@ function listStopped(planned: PlannedRollout, { replacesLater }: RolloutRequest)
  * The request for an upgrade, with the configured checks.
  * @throws {CommandFailed} (1) if their configuration is invalid.
  */
-export function upgradeRequest({ runner, last, rollBack }: ManagedCluster): RolloutRequest {
+export function upgradeRequest({ runner, last, rollBack }: AdmittedCluster): RolloutRequest {
   const checks = configuredChecks(runner.checks).map(({ rollback, ...check }) =>
     rollback === undefined || rollBack === undefined ? check : { ...check, rollback },
   );
@@ -104,7 +104,7 @@ export function upgradeRequest({ runner, last, rollBack }: ManagedCluster): Roll
  * @throws {CommandFailed} with every reason for a refusal.
  */
 export async function checkRollout(
-  cluster: Pick<ManagedCluster, 'check'>,
+  cluster: Pick<AdmittedCluster, 'check'>,
   request: RolloutRequest,
 ): Promise<CheckedRollout | null> {
   const target = await cluster.check(request);

@@ -19,9 +19,9 @@ export async function rollBackCluster(
   const confirm = askOnce(ask);
   const action = await decideAction('rollback', given);
   const { cluster } = action;
-  const { runner, records, last, scope } = cluster;
+  const { runner, records, last } = cluster;
   if (action.kind === 'resume') return resumeRun(cluster, action.record);
-  const back = { ...(await cluster.previous()), scope };
+  const back = await cluster.previous();
   if (action.kind === 'roll') return rollOut(back, createRequest(back, last), confirm);
   const { record, abort } = action;
   // Prepares to resume the stopped run first, because that allows SSH to the nodes, which the rollback checks need.

@@ -15,6 +15,7 @@ import { SimulatedReleases } from '../testing/simulated-releases.js';
 import { sayDetails } from '../messages/say-details.js';
 import { ShortOutput } from '../messages/short-output.js';
 import { createTestFrontend } from '../testing/test-frontend.js';
+import { admitStep } from '../testing/run-commands.js';
 
 let folder: string;
 let printed: string[];
@@ -105,14 +106,14 @@ test('Terraform’s changes are printed once, unless they differ from the previe
     ...output,
   });
   const counts = (): readonly string[] => printed.splice(0).filter((line) => /^terraform: 1 to/.test(line));
-  await previewStack(planning('update'), null);
-  await applyStack(planning('update'));
+  await previewStack(admitStep(planning('update')), null);
+  await applyStack(admitStep(planning('update')));
   expect(counts()).toEqual(['terraform: 1 to change']);
   expect(readFileSync(log, 'utf8').match(/terraform: 1 to change/g)).toHaveLength(2);
-  await applyStack(planning('update'));
+  await applyStack(admitStep(planning('update')));
   expect(counts()).toEqual(['terraform: 1 to change']);
-  await previewStack(planning('update'), null);
-  await applyStack(planning('create'));
+  await previewStack(admitStep(planning('update')), null);
+  await applyStack(admitStep(planning('create')));
   expect(counts()).toEqual(['terraform: 1 to change', 'terraform: 1 to add']);
 });
 

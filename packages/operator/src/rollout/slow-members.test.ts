@@ -49,13 +49,16 @@ async function slowUpgrade() {
     };
     const code = await toExitCode(
       managed.runner,
-      command({
-        ...managed,
-        runner: { ...managed.runner, report: 'off', onEvent },
-        check: () => Promise.resolve(target),
-        prepare: () => Promise.resolve(target),
-        checkAbort: () => Promise.resolve(),
-      }),
+      command(
+        withSteps(
+          { ...managed, runner: { ...managed.runner, report: 'off', onEvent } },
+          {
+            check: () => Promise.resolve(target),
+            prepare: () => Promise.resolve(target),
+            checkAbort: () => Promise.resolve(),
+          },
+        ),
+      ),
     );
     return { code, text: lines.join('\n') };
   };

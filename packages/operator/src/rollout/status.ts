@@ -9,7 +9,6 @@ import type { Operation } from '../state/operation.js';
 import { readUnfinished } from '../state/unfinished.js';
 import type { OperationScope } from '../state/with-operation.js';
 import { type Outcome, reportOutcome } from '../messages/outcome.js';
-import { assignCluster } from './admit-action.js';
 import { type FinalizationStatus, reportFinalization } from './finalization-state.js';
 import { adviseLoginsDuringRun } from './login-status.js';
 import type { Described, ManagedCluster, RepairAdvice } from './managed-cluster.js';
@@ -34,7 +33,7 @@ export interface RunStatus {
 export async function printClusterStatus<Details extends Described>(
   cluster: Omit<ManagedCluster, 'describe'> & { describe(): Promise<Details> },
 ): Promise<Details & RunStatus> {
-  const { runner, last, situation, context, scope } = assignCluster(cluster, 'read');
+  const { runner, last, situation, context, scope } = cluster.forCommand('read');
   const { progress, pointer } = last;
   const unfinished = await readUnfinished(scope, { last });
   const outcomes: Outcome[] = [];

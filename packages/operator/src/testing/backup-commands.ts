@@ -1,7 +1,7 @@
 import type { BackupManifest } from '@moult/aws/internal';
-import { manageBackups } from '../backup/backup.js';
-import { parseBackupCommand } from '../backup/backup-request.js';
 import { BackupAccount } from './backup-account.js';
+import { runCommand } from './run-commands.js';
+import { backupCommand } from '../commands/backup/index.js';
 
 /** Runs the command `backup` with these operands, and returns its result. */
 export function runBackup(
@@ -9,7 +9,7 @@ export function runBackup(
   operands: string[] = [],
   confirm: () => Promise<boolean> = () => Promise.resolve(true),
 ): Promise<unknown> {
-  return manageBackups(session, parseBackupCommand(operands), confirm);
+  return runCommand(backupCommand, session, { what: operands }, confirm);
 }
 
 /** The IDs that `backup list` prints. */

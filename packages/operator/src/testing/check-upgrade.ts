@@ -6,5 +6,5 @@ import { checkRollout } from '../rollout/plan-rollout.js';
 /** Runs the checks that precede an upgrade of the session's cluster. */
 export async function checkUpgrade(session: ClusterSession): Promise<CheckedRollout | null> {
   const cluster = await readProvisioned(session);
-  return checkRollout(cluster, { intent: 'upgrade', last: cluster.last });
+  return checkRollout(cluster.forCommand('upgrade'), { intent: 'upgrade', last: cluster.last });
 }

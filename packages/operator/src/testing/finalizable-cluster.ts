@@ -9,7 +9,6 @@ import { planRollout } from '../rollout/plan-rollout.js';
 import { startRun } from '../rollout/run-rollout.js';
 import { adoptedTarget } from '../adopted/adopted-target.js';
 import { readFinalizations } from '../state/finalization-record.js';
-import { assignCluster } from '../rollout/admit-action.js';
 import { type AdoptedScenario, adoptedScenario, managedOf } from './adopted-scenario.js';
 import { adoptable } from './adopted-account.js';
 import { toExitCode } from './to-exit-code.js';
@@ -82,7 +81,7 @@ export async function finalizableCluster(): Promise<FinalizableCluster> {
       const planned = await planRollout(target, { intent: 'upgrade', last });
       if (planned.kind !== 'planned') throw new Error('nothing was planned');
       const runner = { ...managed.runner, report: 'off', onEvent } as const;
-      await startRun(assignCluster({ ...managed, runner }, 'upgrade'), { target, planned, last });
+      await startRun({ ...managed, runner }.forCommand('upgrade'), { target, planned, last });
       return serviceVersion;
     },
     finalize: async (confirm = () => Promise.resolve(true)) =>

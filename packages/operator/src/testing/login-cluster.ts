@@ -6,10 +6,10 @@ import {
   requireCapability,
 } from '@moult/service';
 import { restore, type RestoreRequest } from '../backup/restore.js';
-import { manageAccess } from '../commands/access/manage-access.js';
 import { type ClusterSession, secretsOf } from '../provisioned/session/cluster-session.js';
 import { FailingAccount } from './failing-account.js';
 import { newest, takeBackup } from './recovery-setup.js';
+import { manageAccess } from './run-commands.js';
 
 /** A cluster whose data is a list of logins. A restore loads the list of the last backup. */
 export class LoginCluster extends FailingAccount {

@@ -1,8 +1,9 @@
-import { manageBackups } from '../backup/backup.js';
 import type { RestoreRequest } from '../backup/restore.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
 import { printClusterStatus } from '../rollout/status.js';
 import { FailingAccount } from './failing-account.js';
+import { runCommand } from './run-commands.js';
+import { backupCommand } from '../commands/backup/index.js';
 
 /** The nodes of a {@link FailingAccount}. */
 export const nodes: readonly string[] = ['consul-1', 'consul-2', 'consul-3'];
@@ -21,7 +22,7 @@ export function positions({ contents }: FailingAccount): readonly (number | unde
 
 /** Runs `backup`. */
 export async function takeBackup({ session }: FailingAccount): Promise<void> {
-  await manageBackups(session, { does: 'take' }, newest.confirm);
+  await runCommand(backupCommand, session, {}, newest.confirm);
 }
 
 /** A cluster with a backup at position 5, whose members are now at these positions, or have lost their data. */

@@ -1,4 +1,4 @@
-import { manageAccess, type ClusterSession } from '@moult/operator/internal';
+import { admitSession, manageAccess, type ClusterSession } from '@moult/operator/internal';
 import type { ClientCredentials } from '@moult/service';
 
 /** Runs `access issue` for the keys of the rehearsal, and returns the issued files by name. */
@@ -8,13 +8,16 @@ export function issueAccess(session: ClusterSession): Promise<ClientCredentials>
 
 /** Runs `access issue` for a service whose applications share one login, which has no key prefix. */
 export function issueSharedAccess(session: ClusterSession): Promise<ClientCredentials> {
-  return issueFiles(session, null);
+  return issueFiles(session);
 }
 
-async function issueFiles(session: ClusterSession, prefix: string | null): Promise<ClientCredentials> {
+async function issueFiles(session: ClusterSession, prefix?: string): Promise<ClientCredentials> {
   // The application's name includes the random environment name, because a restored backup may already contain any fixed name.
-  const wanted = { name: `rehearsal-${session.config.environment}`, prefix, days: 1 };
-  const request = { does: 'issue', wanted, folder: undefined, delivery: 'result' } as const;
-  const issued = await manageAccess(session, request, () => Promise.resolve(true));
+  const what = ['issue', `rehearsal-${session.config.environment}`];
+  const cluster = {
+    session: await admitSession(session, 'grant-access'),
+    confirm: () => Promise.resolve(true),
+  };
+  const issued = await manageAccess(cluster, { what, prefix, days: 1, delivery: 'result' });
   return (issued as { readonly files: ClientCredentials }).files;
 }

@@ -32,7 +32,7 @@ describe('a journal', () => {
     const entries = await journal();
     const whole = replay(nothingYet, entries);
     expect(whole.phase).toEqual({ kind: 'finished', outcome: 'done', left: [] });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(entries.length), (cut) => {
         expect(replay(replay(nothingYet, entries.slice(0, cut)), entries.slice(cut))).toEqual(whole);
       }),

@@ -66,7 +66,7 @@ export const localSecretInvariants: readonly DataInvariant[] = [
         file: 'packages/operator/src/commands/access/credentials-folder.ts',
         find: 'ignoreFolder(folder);',
         put: '',
-        test: [`${operator}/commands/access/manage-access.test.ts`, 'ignores itself before'],
+        test: [`${operator}/commands/access/run.test.ts`, 'ignores itself before'],
       },
     ],
   },

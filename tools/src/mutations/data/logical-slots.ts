@@ -167,7 +167,7 @@ export const logicalSlotInvariants: readonly DataInvariant[] = [
         '',
         'until every loss',
       ),
-      inOperator('commands/renew-certificates/renew-certificates')(
+      inOperator('commands/renew-certificates/run')(
         'a rotation is refused',
         ', replacesLater: true',
         '',

@@ -94,7 +94,7 @@ export const operationInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'enabling authentication takes the lease',
-        file: `${operator}/commands/access/manage-access.ts`,
+        file: `${operator}/commands/access/run.ts`,
         find: "withClusterLease(session, () => given.enable(place, 'now'))",
         put: "given.enable(place, 'now')",
         test: [admission, 'admitted again under the lease'],
@@ -150,7 +150,7 @@ export const operationInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'a rollback is exempt',
-        file: `${operator}/commands/rollback/recover.ts`,
+        file: `${operator}/commands/rollback/rollback-defined.ts`,
         find: "'exempt'",
         put: "'planned'",
         test: [settings, 'restarts of a rollback'],

@@ -4,7 +4,7 @@ const switchover = 'packages/operator/src/rollout/switchover';
 const command = 'packages/operator/src/commands/switchover';
 const decisionTests = `${switchover}/decide-switchover.test.ts`;
 const flowTests = `${switchover}/switch-over.test.ts`;
-const commandTests = `${command}/switchover-commands.test.ts`;
+const commandTests = `${command}/run.test.ts`;
 
 /** Invariants of clusters whose nodes have different roles. */
 export const roleInvariants: readonly DataInvariant[] = [
@@ -162,9 +162,9 @@ export const roleInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'a switchover of an adopted cluster is admitted',
-        file: `${command}/switchover-commands.ts`,
-        find: 'await admitCommand(scope, { last });',
-        put: '',
+        file: `${command}/../execute.ts`,
+        find: 'await admitAdopted(',
+        put: 'void (',
         test: [commandTests, 'during an unfinished run'],
       },
     ],

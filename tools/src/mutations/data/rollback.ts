@@ -18,8 +18,8 @@ export const rollbackInvariants: readonly DataInvariant[] = [
       {
         rule: 'rollback uses the recorded image',
         file: operator.provisionedCluster,
-        find: '? undefined : previousImage',
-        put: '? undefined : undefined',
+        find: "options.rollbackTo === 'previous-release'",
+        put: 'true',
         test: [operator.rollbackTest, 'after a bad image of the same release'],
       },
       {

@@ -81,7 +81,7 @@ export const volumeInvariants: readonly DataInvariant[] = [
       {
         rule: 'data is deleted only on request',
         file: operator.destroy,
-        find: "request.deleteData || given.lifetime.kind === 'throwaway'",
+        find: "session.operations.request.command === 'delete-data'",
         put: 'true',
         test: [operator.keptDataTest, 'destroy keeps volumes'],
       },

@@ -1,5 +1,5 @@
 import type { Command } from '../command.js';
-import type { RunControl } from '../control-run.js';
+import type { RunControl } from '../resume/control-run.js';
 import { becauseOption, noWritesOption, unusedYesOption } from '../options.js';
 
 /** The command `abort`. */
@@ -15,5 +15,5 @@ export const abortCommand: Command<RunControl> = {
   json: 'result',
   progress: 'steps',
   credentials: 'to-last',
-  load: async () => (await import('../control-run.js')).implementControl('abort'),
+  load: async () => (await import('../resume/control-run.js')).implementControl('abort'),
 };

@@ -5,7 +5,7 @@ import { readMonitoring } from '../status/monitoring.js';
 import { BackupAccount } from '../../testing/backup-account.js';
 import { description } from '../../testing/test-session.js';
 import { openObservedCluster } from '../../provisioned/rollout/open-run.js';
-import { renewCertificates } from '../renew-certificates/renew-certificates.js';
+import { renewCertificates } from '../../testing/run-commands.js';
 
 /** A cluster of a service like PostgreSQL, whose applications may have passwords that Moult did not issue. */
 function createCluster(grants: readonly AccessGrant[] = []) {

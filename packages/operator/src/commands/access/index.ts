@@ -1,5 +1,5 @@
 import type { AccessOptions } from './access-request.js';
-import type { AccessResult } from './manage-access.js';
+import type { AccessResult } from './run.js';
 import type { Command } from '../command.js';
 import { yesOption } from '../options.js';
 
@@ -42,5 +42,7 @@ export const accessCommand: Command<CommandRequest, AccessResult> = {
     yesOption,
     { flags: '--json', says: 'print the result as JSON, including secrets, and write no files' },
   ],
+  admission: ({ what: [verb] }) =>
+    verb === 'list' ? 'read' : verb === 'enable' ? 'enable-access' : 'grant-access',
   load: () => import('./run.js'),
 };

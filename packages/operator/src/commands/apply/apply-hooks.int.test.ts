@@ -20,7 +20,8 @@ import { description, instances } from '../../testing/test-session.js';
 import { releaseName, writeDeployment } from '../../state/deployment-record.js';
 import { applyChange, planChange } from './plan-and-apply.js';
 import { readProvisionedChange } from './provisioned-change.js';
-import { repairDefined, rollBackDefined } from '../rollback/recover.js';
+import { rollBackDefined } from '../rollback/rollback-defined.js';
+import { repairDefined, admitStep } from '../../testing/run-commands.js';
 
 const fakes = vi.hoisted(() => ({
   folder: '',
@@ -53,27 +54,24 @@ vi.mock('../../provisioned/rollout/provisioned-cluster.js', async (original) => 
       return {
         ...read,
         situation: fakes.situation ?? read.situation,
-        prepare: () => applyStackWithSecrets(session, request),
+        forCommand: () => ({ prepare: () => applyStackWithSecrets(admitStep(session), request) }),
       };
     },
   };
 });
 vi.mock('../../rollout/upgrade.js', () => ({
   upgradeCluster: (cluster: ProvisionedCluster) =>
-    cluster
-      .prepare(null)
-      .then(fakes.replaceNodes)
-      .then(() => 0),
+    cluster.forCommand('upgrade').prepare(null).then(fakes.replaceNodes),
 }));
 vi.mock('../../provisioned/rollout/create.js', () => ({
-  create: (session: ClusterSession, _: unknown, __: unknown, request?: StackRequest) =>
-    applyStack(session, request).then(() => 0),
+  create: (session: ClusterSession, _: unknown, request?: StackRequest) =>
+    applyStack(admitStep(session), request),
 }));
 vi.mock('../../provisioned/rollout/operate.js', () => ({
   rollback: (session: ClusterSession, _: unknown, __: unknown, request?: StackRequest) => {
     const { previous: release = session.release } = session.release;
     const back = { ...session, release, config: release.config ?? session.config };
-    return applyStack(back, request).then(() => 0);
+    return applyStack(admitStep(back), request);
   },
 }));
 
@@ -193,7 +191,7 @@ describe('repair', () => {
 describe('while EC2 optimizes a volume', () => {
   test('plan and apply refuse to modify it again', async () => {
     const { apply, session, commands } = await scene(of('1.7.3', faster), optimizing);
-    await expect(previewStack(session, null)).rejects.toMatchObject({ reasons: ['volume-busy'] });
+    await expect(previewStack(admitStep(session), null)).rejects.toMatchObject({ reasons: ['volume-busy'] });
     await expect(apply()).rejects.toThrow('vol-0a (optimizing, 40 %)');
     expect(commands()).not.toContain('apply');
   });

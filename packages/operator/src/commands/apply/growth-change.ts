@@ -3,7 +3,7 @@ import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { CommandStopped } from '../../messages/outcome.js';
 import { growFileSystems } from '../../provisioned/rollout/grow-file-systems.js';
 import { admitSession } from '../../provisioned/session/admit-session.js';
-import { type ClusterSession, readCurrentStackState } from '../../provisioned/session/cluster-session.js';
+import { readCurrentStackState, type AccountSession } from '../../provisioned/session/cluster-session.js';
 import { describeDataVolumes } from '../../provisioned/stack/existing-volumes.js';
 import { refuseIfBeingModified } from '../../provisioned/stack/volume-changes.js';
 import { withClusterLease } from '../../provisioned/stack/with-cluster-lease.js';
@@ -61,7 +61,7 @@ export function createGrowthChange({
 }
 
 async function enlargeVolumes(
-  session: ClusterSession,
+  session: AccountSession,
   { nodes }: ClusterDescription,
   sizeGiB: number,
 ): Promise<void> {

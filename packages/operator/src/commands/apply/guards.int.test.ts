@@ -12,8 +12,9 @@ import { readDeployment, releaseName, writeDeployment } from '../../state/deploy
 import { applyChange } from './plan-and-apply.js';
 import { prepareSession } from '../prepare-session.js';
 import { readProvisionedChange } from './provisioned-change.js';
-import { repairDefined, rollBackDefined } from '../rollback/recover.js';
+import { rollBackDefined } from '../rollback/rollback-defined.js';
 import { loadRecordedSession } from '../../locate/recorded-sessions.js';
+import { repairDefined, admitStep } from '../../testing/run-commands.js';
 
 const terraform = vi.hoisted(() => ({ folder: '', releases: [] as string[] }));
 
@@ -27,15 +28,13 @@ vi.mock('@moult/cluster-stack', async (original) => ({
 }));
 vi.mock('../../rollout/plan.js', () => ({ planCluster: () => Promise.resolve({ hasChanges: true }) }));
 vi.mock('../../provisioned/rollout/create.js', () => ({
-  create: (session: ClusterSession, _: unknown, __: unknown, request?: StackRequest) =>
-    applyStack(session, request).then(() => 0),
+  create: (session: ClusterSession, _: unknown, request?: StackRequest) =>
+    applyStack(admitStep(session), request),
 }));
 vi.mock('../../provisioned/rollout/operate.js', () => ({
   rollback: (session: ClusterSession, _: unknown, __: unknown, request?: StackRequest) => {
     const { previous: release = session.release } = session.release;
-    return applyStack({ ...session, release, config: release.config ?? session.config }, request).then(
-      () => 0,
-    );
+    return applyStack(admitStep({ ...session, release, config: release.config ?? session.config }), request);
   },
 }));
 
@@ -166,7 +165,7 @@ test('a release does not change a defined cluster', async () => {
     previous: null,
     direction: 'forward',
   });
-  await expect(applyStack(session)).rejects.toMatchObject({ reasons: ['other-release'] });
+  await expect(applyStack(admitStep(session))).rejects.toMatchObject({ reasons: ['other-release'] });
   expect(commands()).toEqual([]);
 });
 

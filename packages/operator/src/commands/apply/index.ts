@@ -1,7 +1,6 @@
 import type { PlanBasis } from './saved-plan.js';
-import type { RunOptions } from '../open-cluster.js';
 import type { ApplyOptions } from '../api.js';
-import type { Command } from '../command.js';
+import type { Command, RunOptions } from '../command.js';
 import { noBackupOption, rehearsalOption, rolloutOptions, yesOption } from '../options.js';
 
 /** The request of `apply`. */

@@ -16,6 +16,7 @@ import {
   type ClusterSession,
   readCurrentStackState,
   recordsOf,
+  type AccountSession,
 } from '../../provisioned/session/cluster-session.js';
 import type { StackState } from '../../provisioned/session/stack-state.js';
 import { cautionLine } from '../../messages/plan-lines.js';
@@ -206,7 +207,7 @@ const takeOver = 'This cluster was not created from a definition, so this first 
 
 async function sayWarnings(
   cluster: DefinedCluster,
-  { clients, say }: ClusterSession,
+  { clients, say }: AccountSession,
   { from, upgrade }: ChangeDecision,
 ): Promise<void> {
   const warnings = await readPlanWarnings(cluster, from?.definition, {
@@ -219,7 +220,7 @@ async function sayWarnings(
 
 async function readPlanBasis(
   cluster: DefinedCluster,
-  session: ClusterSession,
+  session: AccountSession,
   wanted: Deployed,
   state: StackState | null,
 ): Promise<PlanBasis> {

@@ -2,9 +2,9 @@ import { retagCluster } from '@moult/aws/internal';
 import { type ClusterSource, digestOf } from '../../definition/resolved.js';
 import {
   clusterId,
-  type ClusterSession,
   readCurrentStackState,
   recordsOf,
+  type AccountSession,
 } from '../../provisioned/session/cluster-session.js';
 import {
   appliedDeployment,
@@ -20,7 +20,7 @@ import { readRunning } from '../../locate/running.js';
  * the tags to remove.
  */
 export async function recordDeployment(
-  leased: ClusterSession,
+  leased: AccountSession,
   record: DeploymentRecord,
   contents?: ClusterSource['contents'],
 ): Promise<void> {
@@ -37,7 +37,7 @@ export async function recordDeployment(
 }
 
 /** Records the number of nodes at which a resize has ended. */
-export async function recordSize(leased: ClusterSession, nodes: number): Promise<void> {
+export async function recordSize(leased: AccountSession, nodes: number): Promise<void> {
   const { record, releases, dataReleases } = await readRunning(leased);
   const previous = record && settledDeployment(record, dataReleases ?? releases);
   if (previous === null || previous.definition.nodes === nodes) return;

@@ -3,7 +3,6 @@ import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { gather, planUpgrade } from '@moult/rolling-upgrade';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { describe, expect, test, vi } from 'vitest';
-import { destroy } from '../destroy/destroy.js';
 import { endResize } from '../../provisioned/rollout/end-resize.js';
 import { finishCleanup, isCleanupPending } from '../../provisioned/rollout/resize-cleanup.js';
 import { createStackDeployment } from '../../provisioned/rollout/stack-target.js';
@@ -20,7 +19,8 @@ import { description, instances } from '../../testing/test-session.js';
 import { refusedEdits } from './change-notes.js';
 import { writeDeployment } from '../../state/deployment-record.js';
 import { readProvisionedChange } from './provisioned-change.js';
-import { rollBackDefined } from '../rollback/recover.js';
+import { rollBackDefined } from '../rollback/rollback-defined.js';
+import { destroy, admitStep } from '../../testing/run-commands.js';
 
 const added = description.nodes.slice(0, 2).map((node, at) => ({
   ...node,
@@ -137,7 +137,7 @@ describe('an unfinished resize', () => {
 
   test('starts no run once another command has ended it', async () => {
     const { session } = await open(description);
-    const deployment = createStackDeployment(session, { description: growing });
+    const deployment = createStackDeployment(admitStep(session), { description: growing });
     await expect(
       deployment.execute('run', growing as never, () => Promise.reject(new Error('ran'))),
     ).rejects.toMatchObject({ reasons: ['under-way'] });
@@ -167,10 +167,10 @@ describe('an unfinished resize', () => {
     await scenario.ask('abort', 'test');
     await scenario.runOnce(null);
     await recordRun(session, await world.journal.read(0));
-    await endResize(session, growing);
+    await endResize(admitStep(session), growing);
     expect(await isCleanupPending(session)).toBe(true);
-    await finishCleanup(session, description);
-    await finishCleanup(session, description);
+    await finishCleanup(admitStep(session), description);
+    await finishCleanup(admitStep(session), description);
     expect(finish).toHaveBeenCalledOnce();
   });
 
@@ -181,7 +181,7 @@ describe('an unfinished resize', () => {
   test('retags the surplus volumes before Terraform forgets them', async () => {
     const { session, terraform, retagged } = await open(growing);
     terraform.failApplies(true);
-    await expect(endResize(session, growing)).rejects.toMatchObject({ name: 'TerraformFailed' });
+    await expect(endResize(admitStep(session), growing)).rejects.toMatchObject({ name: 'TerraformFailed' });
     expect(retagged()).toMatchObject([{ Resources: ['vol-04'] }, { Resources: ['vol-05'] }]);
     expect(terraform.specs).toMatchObject([
       { nodes: 3, forget: added.map(({ name }) => `aws_ebs_volume.data_${name}_0A1B2C3D`) },
@@ -191,9 +191,9 @@ describe('an unfinished resize', () => {
   test('keeps the volume of a node that has an instance, or whose run is unfinished', async () => {
     const running = instances.map((one) => ({ ...one, Tags: [{ Key: 'moult:node', Value: 'consul-4' }] }));
     const { session, terraform, retagged } = await open(growing, { running });
-    await expect(endResize(session, growing)).rejects.toMatchObject(refusal);
+    await expect(endResize(admitStep(session), growing)).rejects.toMatchObject(refusal);
     await recordHaltedRun(session);
-    await expect(endResize(session, growing)).rejects.toMatchObject({ reasons: ['under-way'] });
+    await expect(endResize(admitStep(session), growing)).rejects.toMatchObject({ reasons: ['under-way'] });
     expect([retagged(), terraform.commands().includes('apply')]).toEqual([[], false]);
   });
 

@@ -13,6 +13,7 @@ import {
   readCurrentStackState,
   recordsOf,
   secretsOf,
+  type AccountSession,
 } from '../../provisioned/session/cluster-session.js';
 import { type StackState, volumesIn } from '../../provisioned/session/stack-state.js';
 import { isPartialSize, omitNewNodes } from '../../provisioned/session/resize-state.js';
@@ -156,7 +157,7 @@ async function refuseBeginning({ cluster, session, stack }: Resizing, { to }: St
   if (refusals.length > 0) throw CommandFailed.of('resize-refused', 4, refusals);
 }
 
-function createAbortRefusal({ hints }: ClusterSession): CommandFailed {
+function createAbortRefusal({ hints }: AccountSession): CommandFailed {
   return CommandFailed.of(
     'resize-unfinished',
     4,

@@ -8,7 +8,13 @@ import { readSettingsChange, recordSettingsEvent, replaySettings } from '../../s
 import { admitCommand } from '../../state/with-operation.js';
 import { CommandStopped } from '../../messages/outcome.js';
 import { assignCommand } from '../../provisioned/session/admit-session.js';
-import { type ClusterSession, recordsOf, runnerOf } from '../../provisioned/session/cluster-session.js';
+import {
+  type ClusterSession,
+  recordsOf,
+  runnerOf,
+  type CommandSession,
+  type AccountSession,
+} from '../../provisioned/session/cluster-session.js';
 import { withClusterLease } from '../../provisioned/stack/with-cluster-lease.js';
 import { reasonPlaceholder } from '../../messages/command-hints.js';
 import type { ControlRequest } from '../../rollout/control-run.js';
@@ -41,7 +47,7 @@ function keepSlots(session: ClusterSession): ClusterSession {
   };
 }
 
-async function continueChange(session: ClusterSession, disruption: Disruption): Promise<void> {
+async function continueChange(session: CommandSession, disruption: Disruption): Promise<void> {
   const gates = disruption === 'planned' ? configuredChecks(runnerOf(session).checks) : null;
   const end = await session.interrupts
     .until('before the next restart', () =>
@@ -55,7 +61,7 @@ async function continueChange(session: ClusterSession, disruption: Disruption): 
   reportEnd(session, end);
 }
 
-function reportEnd(session: ClusterSession, end: SettingsEnd): void {
+function reportEnd(session: AccountSession, end: SettingsEnd): void {
   const { hints } = session;
   switch (end.kind) {
     case 'unchanged':

@@ -10,9 +10,9 @@ import { describeAcceptedLoss, refuseLoss } from '../../rollout/state-at-risk.js
 import { readSettingsChange, type SettingsChange } from '../../state/settings-record.js';
 import { openObservedCluster } from '../../provisioned/rollout/open-run.js';
 import {
-  type ClusterSession,
   type LeasedSession,
   recordsOf,
+  type AccountSession,
 } from '../../provisioned/session/cluster-session.js';
 import { cautionLine } from '../../messages/plan-lines.js';
 import type { ObservedCluster } from '../../provisioned/engine/open-cluster.js';
@@ -77,7 +77,7 @@ async function continueChange(
 }
 
 /** A setting that the definition omits keeps its stored value, which only some members may have yet. */
-function warnOfDropped({ release, say }: ClusterSession, { parameters }: SettingsChange): void {
+function warnOfDropped({ release, say }: AccountSession, { parameters }: SettingsChange): void {
   const dropped = parameters.filter((name) => !Object.hasOwn(release.clusterSettings ?? {}, name));
   if (dropped.length > 0)
     say(

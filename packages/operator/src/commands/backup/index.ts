@@ -1,6 +1,6 @@
-import type { BackupResult } from '../../backup/backup.js';
 import type { Command } from '../command.js';
 import { yesOption } from '../options.js';
+import type { BackupResult } from './run.js';
 
 /** The request of `backup`. */
 export interface CommandRequest {
@@ -28,5 +28,6 @@ export const backupCommand: Command<CommandRequest, BackupResult> = {
   ],
   json: 'document',
   progress: 'events',
+  admission: ({ what = [] }) => (what[0] === 'list' ? 'read' : 'backup'),
   load: () => import('./run.js'),
 };

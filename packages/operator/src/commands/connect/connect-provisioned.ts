@@ -3,10 +3,11 @@ import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { readStackState } from '../../provisioned/session/stack-state.js';
 import {
-  type ClusterSession,
   stateLocation,
   clusterId,
   secretsOf,
+  type AccountSession,
+  type MemberSession,
 } from '../../provisioned/session/cluster-session.js';
 import { openObservedCluster } from '../../provisioned/rollout/open-run.js';
 import { accessContext } from '../../provisioned/session/cluster-secrets.js';
@@ -22,7 +23,7 @@ const tries = 5;
  * @throws {CommandFailed} if there is nothing to connect to, or SSH fails on every instance.
  */
 export async function runProvisioned(
-  { session, variables: environment }: OpenProvisioned,
+  { session, variables: environment }: OpenProvisioned<MemberSession>,
   request: ConnectRequest,
 ): Promise<number> {
   const { release, clients, hints, say, interrupts } = session;
@@ -59,7 +60,7 @@ export async function runProvisioned(
  * them.
  */
 async function readClientSecrets(
-  session: ClusterSession,
+  session: AccountSession,
   description: ClusterDescription,
   reach: ClusterConnection,
 ): Promise<ReadonlyMap<string, string>> {

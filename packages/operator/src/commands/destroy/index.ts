@@ -21,5 +21,7 @@ export const destroyCommand: Command<CommandRequest> = {
   json: 'result',
   progress: 'events',
   credentials: 'to-last',
+  admission: ({ deleteData }, { isThrowaway }) =>
+    deleteData === true || isThrowaway ? 'delete-data' : 'destroy',
   load: () => import('./run.js'),
 };

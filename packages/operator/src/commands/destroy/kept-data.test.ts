@@ -4,7 +4,7 @@ import { fakeTerraform } from '../../testing/fake-terraform.js';
 import { clusterTags, recordedSession, stateKey } from '../../testing/recorded-session.js';
 import { description, instances } from '../../testing/test-session.js';
 import { applyStack, planStack } from '../../provisioned/rollout/apply-stack.js';
-import { destroy } from './destroy.js';
+import { destroy, admitStep } from '../../testing/run-commands.js';
 
 const keepData = { deleteData: false, confirm: () => Promise.resolve(true) };
 
@@ -28,7 +28,7 @@ test('a new cluster reuses kept volumes in their address block', async () => {
   store.objects.delete(stateKey);
   // A fake state lock stops the command once the configuration is written, because the fake Terraform cannot create a state.
   const terraform = fakeTerraform(session, { lockId: 'lock-1' });
-  await expect(applyStack(terraform.session)).rejects.toMatchObject({ exitCode: 3 });
+  await expect(applyStack(admitStep(terraform.session))).rejects.toMatchObject({ exitCode: 3 });
   expect(terraform.specs).toMatchObject([{ cidr: '192.168.0.0/16', adopt: { 'consul-1': 'vol-0a' } }]);
   expect(writes.map(({ name }) => name)).toEqual(['DeleteLaunchTemplate', 'CreateTags']);
 });
@@ -44,13 +44,13 @@ test.each([
   });
   account.store.objects.delete(stateKey);
   const { session, commands } = fakeTerraform(account.session);
-  await expect(command(session)).rejects.toMatchObject({ exitCode: 4 });
+  await expect(command(admitStep(session))).rejects.toMatchObject({ exitCode: 4 });
   expect([commands(), account.writes]).toEqual([[], []]);
 });
 
 test('applying a stack corrects the block tag of a data volume', async () => {
   const { session, writes } = accountWithData('10.9.0.0/16');
-  await applyStack(fakeTerraform(session).session);
+  await applyStack(admitStep(fakeTerraform(session).session));
   expect(writes).toEqual([blockTag]);
 });
 

@@ -1,6 +1,6 @@
 import { Ec2Machines } from '@moult/aws';
 import { type ClusterInstance, listClusterInstances, removeResource } from '@moult/aws/internal';
-import { type ClusterSession, clusterId } from '../../provisioned/session/cluster-session.js';
+import { clusterId, type AccountSession } from '../../provisioned/session/cluster-session.js';
 import { CommandFailed } from '@moult/service';
 import { pollForLastAnswer } from '../../account/last-answer.js';
 
@@ -8,7 +8,7 @@ import { pollForLastAnswer } from '../../account/last-answer.js';
  * Terminates the cluster's instances. It first turns `DeleteOnTermination` off for their data volumes, even if the command deletes those
  * later.
  */
-export async function terminateInstances(session: ClusterSession, signal: AbortSignal): Promise<void> {
+export async function terminateInstances(session: AccountSession, signal: AbortSignal): Promise<void> {
   const { ec2, ec2Reads } = session.clients;
   const instances = await listClusterInstances(ec2Reads, clusterId(session));
   const machines = new Ec2Machines({
@@ -24,7 +24,7 @@ export async function terminateInstances(session: ClusterSession, signal: AbortS
 const settledMs = 120_000;
 
 async function terminateInstance(
-  session: ClusterSession,
+  session: AccountSession,
   machines: Ec2Machines,
   { one: { id, node }, signal }: { readonly one: ClusterInstance; readonly signal: AbortSignal },
 ): Promise<void> {

@@ -13,7 +13,7 @@ export const finalizeCommand: Command<FinalizeOptions> = {
   options: [noBackupOption, yesOption],
   json: 'result',
   progress: 'events',
-  definition: 'own',
   credentials: 'to-last',
+  admission: () => 'finalize',
   load: () => import('./run.js'),
 };

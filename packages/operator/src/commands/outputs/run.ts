@@ -1,8 +1,30 @@
-import { printOutputs } from './outputs.js';
-import type { Outputs } from '../../provisioned/rollout/outputs.js';
+import { CommandFailed } from '@moult/service';
+import {
+  clusterLabel,
+  secretsOf,
+  readCurrentStackState,
+  type AccountSession,
+} from '../../provisioned/session/cluster-session.js';
+import { type Outputs, outputLines, readOutputs } from '../../provisioned/rollout/outputs.js';
+import { readPublishedStack } from '../../provisioned/rollout/published-nodes.js';
 import type { OpenProvisioned } from '../command.js';
 
-/** Reads the values that applications and other stacks need. */
-export function runProvisioned({ session }: OpenProvisioned): Promise<Outputs> {
-  return printOutputs(session);
+/** Prints the cluster's outputs for other stacks and applications. Changes nothing. */
+export async function runProvisioned({ session }: OpenProvisioned<AccountSession>): Promise<Outputs> {
+  const description = (await readCurrentStackState(session))?.description ?? null;
+  if (description === null) {
+    throw CommandFailed.of(
+      'no-cluster',
+      1,
+      `There is no cluster in ${clusterLabel(session.config)}.`,
+      session.hints.other('create'),
+    );
+  }
+  const found = await readOutputs(
+    secretsOf(session).nodes,
+    await readPublishedStack(session, description),
+    session.release.service,
+  );
+  for (const line of outputLines(found, session.hints)) session.say(line);
+  return found;
 }

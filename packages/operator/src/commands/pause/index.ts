@@ -1,5 +1,5 @@
 import type { Command } from '../command.js';
-import type { RunControl } from '../control-run.js';
+import type { RunControl } from '../resume/control-run.js';
 import { becauseOption, unusedYesOption } from '../options.js';
 
 /** The command `pause`. */
@@ -11,5 +11,5 @@ export const pauseCommand: Command<RunControl> = {
   clusters: ['provisioned', 'adopted'],
   options: [becauseOption, unusedYesOption],
   json: 'result',
-  load: async () => (await import('../control-run.js')).implementControl('pause'),
+  load: async () => (await import('../resume/control-run.js')).implementControl('pause'),
 };

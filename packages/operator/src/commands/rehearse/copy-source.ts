@@ -11,8 +11,8 @@ import { chooseImage } from '../../provisioned/session/choose-image.js';
 import {
   clusterId,
   clusterLabel,
-  type ClusterSession,
   recordsOf,
+  type AccountSession,
 } from '../../provisioned/session/cluster-session.js';
 import { describeImageFacts } from '../../rollout/report/image-facts.js';
 import type { DefinedCluster } from '../../locate/defined-cluster.js';
@@ -42,7 +42,7 @@ export interface CopySource {
  * Reads the backup, definition and images for a rehearsal on a copy of an environment's data. Takes no lease and changes nothing.
  * @throws {CommandFailed} (4) without a backup that the running image can load, or without the working tree's image.
  */
-export async function readCopySource(cluster: DefinedCluster, session: ClusterSession): Promise<CopySource> {
+export async function readCopySource(cluster: DefinedCluster, session: AccountSession): Promise<CopySource> {
   const { config, cloud, stateBucket } = session;
   requireCapability(cluster.service, 'backup');
   const backup = (await backupsOf(session).list()).complete.at(-1);
@@ -76,7 +76,7 @@ export async function readCopySource(cluster: DefinedCluster, session: ClusterSe
 }
 
 async function readImageFacts(
-  { clients, release: { service }, hints }: ClusterSession,
+  { clients, release: { service }, hints }: AccountSession,
   { definition, imageId: id }: Deployed,
 ): Promise<{ readonly serviceVersion: string; readonly facts: ImageFacts }> {
   const release = toDeployment(definition, service, definition.name);
@@ -85,7 +85,7 @@ async function readImageFacts(
   return { serviceVersion, facts: facts ?? { id, ...release.image, digest: null, base: null, sources: [] } };
 }
 
-async function readLargestVolumeSize(session: ClusterSession): Promise<number> {
+async function readLargestVolumeSize(session: AccountSession): Promise<number> {
   const { environment, cluster } = clusterId(session);
   const Filters = [
     { Name: `tag:${tagKeys.environment}`, Values: [environment] },

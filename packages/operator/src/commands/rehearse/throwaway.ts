@@ -3,16 +3,17 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { importKeyPair, newLoginKey, type LoginKey, tagKeys } from '@moult/aws/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
-import type { ClusterSession } from '../../provisioned/session/cluster-session.js';
+import type { ClusterSession, AccountSession } from '../../provisioned/session/cluster-session.js';
 import type { Config } from '../../account/settings/config.js';
 import { type SessionOptions, openSession } from '../../provisioned/session/open-session.js';
 import { CommandFailed } from '@moult/service';
 import { neverInterrupted } from '../../messages/interrupts.js';
 import { pollForLastAnswer } from '../../account/last-answer.js';
-import { destroy } from '../destroy/destroy.js';
+import { runAdmitted as destroy } from '../destroy/run.js';
 import { resourceLines, listClusterResources } from '../destroy/cluster-resources.js';
 import { removeEnvironment } from '../destroy/remove-environment.js';
 import { requireProvisioning } from '../../provisioned/release/desired-deployment.js';
+import { admitSession } from '../../provisioned/session/admit-session.js';
 
 /** A throwaway environment and its SSH key. */
 export interface Throwaway {
@@ -148,7 +149,10 @@ async function removeAndVerify(session: ClusterSession, how: Removal): Promise<v
   const target = { clients, stateBucket, environment, cluster: null, say, signal };
   try {
     if (how === 'destroy')
-      await destroy(uninterrupted, { deleteData: true, confirm: () => Promise.resolve(true) });
+      await destroy({
+        session: await admitSession(uninterrupted, 'delete-data'),
+        confirm: () => Promise.resolve(true),
+      });
   } catch (error) {
     const because = errorMessage(error);
     say(`destroy failed (${because}); removing all resources with the tags of ${environment} instead`);
@@ -170,7 +174,7 @@ async function removeAndVerify(session: ClusterSession, how: Removal): Promise<v
 /** How long (ms) EC2 may still list deleted resources. */
 const shownMs = 20_000;
 
-async function listLeftoverResources(session: ClusterSession): Promise<readonly string[]> {
+async function listLeftoverResources(session: AccountSession): Promise<readonly string[]> {
   const { environment } = session.config;
   return pollForLastAnswer(
     async () => resourceLines(await listClusterResources(session, { environment, cluster: null })),

@@ -19,5 +19,6 @@ export const releaseCommand: Command<CommandRequest> = {
     unusedYesOption,
   ],
   json: 'result',
+  admission: () => 'release',
   load: () => import('./run.js'),
 };

@@ -6,7 +6,7 @@ import { openSession, type SessionOptions } from '../../provisioned/session/open
 import { clusterTags, recordedSession } from '../../testing/recorded-session.js';
 import { saveLocalSnapshots, withFullHash } from '../../testing/local-snapshots.js';
 import { openThrowaway } from '../rehearse/throwaway.js';
-import { pruneLocalSnapshots, sweepAll } from '../sweep/sweep.js';
+import { pruneLocalSnapshots, runInAccount as sweepAll } from '../sweep/run.js';
 import { createTestFrontend } from '../../testing/test-frontend.js';
 
 function tagSet(tags: Readonly<Record<string, string>>): string {

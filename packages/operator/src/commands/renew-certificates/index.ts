@@ -1,6 +1,5 @@
-import type { RunOptions } from '../open-cluster.js';
 import type { RenewalMode } from '../api.js';
-import type { Command } from '../command.js';
+import type { Command, RunOptions } from '../command.js';
 import { rolloutOptions, unusedYesOption } from '../options.js';
 
 /** The request of `renew-certificates`. */

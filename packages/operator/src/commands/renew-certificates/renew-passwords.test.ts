@@ -11,7 +11,7 @@ import { account, testSession, description } from '../../testing/test-session.js
 import { neverInterrupted } from '../../messages/interrupts.js';
 import { admitSession } from '../../provisioned/session/admit-session.js';
 import { upgrade } from '../../provisioned/rollout/operate.js';
-import { renewCertificates } from './renew-certificates.js';
+import { renewCertificates } from '../../testing/run-commands.js';
 
 type Renew = NonNullable<ApplicationAccess['renewPasswords']>;
 

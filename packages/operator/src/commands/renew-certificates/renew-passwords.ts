@@ -9,6 +9,8 @@ import {
   readCurrentStackState,
   clusterId,
   secretsOf,
+  type CommandSession,
+  type AccountSession,
 } from '../../provisioned/session/cluster-session.js';
 import { openObservedCluster } from '../../provisioned/rollout/open-run.js';
 import { openSsh } from '../../provisioned/rollout/open-ssh.js';
@@ -20,7 +22,7 @@ import {
   readNextPasswords,
 } from '../../provisioned/session/next-passwords.js';
 import { withClusterLease } from '../../provisioned/stack/with-cluster-lease.js';
-import { accessFailure, readGrants } from '../access/manage-access.js';
+import { accessFailure, readGrants } from '../access/run.js';
 import { listRunning } from './replace-expired.js';
 import { requireLogins } from '../../provisioned/rollout/rejected-logins.js';
 
@@ -58,7 +60,7 @@ export async function renewPasswords(given: ClusterSession): Promise<void> {
 }
 
 function runUnderLease<Value>(
-  from: ClusterSession,
+  from: CommandSession,
   work: (session: ClusterSession) => Promise<Value>,
 ): Promise<Value> {
   return from.interrupts.until('when the new passwords are stored', () =>
@@ -67,14 +69,14 @@ function runUnderLease<Value>(
 }
 
 /** Reads the cluster's stack. Throws {@link CommandFailed} (1) if there is none. */
-export async function requireCluster(session: ClusterSession): Promise<ClusterDescription> {
+export async function requireCluster(session: AccountSession): Promise<ClusterDescription> {
   const description = (await readCurrentStackState(session))?.description ?? null;
   if (description !== null) return description;
   const because = `There is no cluster in ${session.config.environment}.`;
   throw CommandFailed.of('no-cluster', 1, because, session.hints.other('create'));
 }
 
-async function rotateNodePasswords(from: ClusterSession, rotation: PasswordRotation): Promise<void> {
+async function rotateNodePasswords(from: CommandSession, rotation: PasswordRotation): Promise<void> {
   const { say, hints } = from;
   await openSsh(from);
   await runUnderLease(from, (session) => changePasswords(session, rotation));

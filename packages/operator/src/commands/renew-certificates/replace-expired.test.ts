@@ -17,7 +17,7 @@ import { sayCluster } from '../../provisioned/rollout/finish-creation.js';
 import { recordsLocation, recordsOf, secretsOf } from '../../provisioned/session/cluster-session.js';
 import { neverRenewed, readSecretsNote, writeSecretsNote } from '../../state/secrets-note.js';
 import { admitSession } from '../../provisioned/session/admit-session.js';
-import { renewCertificates } from './renew-certificates.js';
+import { renewCertificates } from '../../testing/run-commands.js';
 
 const longAgo = Date.now() - 11 * 365 * 86_400_000;
 

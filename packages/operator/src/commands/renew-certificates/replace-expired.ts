@@ -1,7 +1,7 @@
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { dateText, errorMessage, type Observation } from '@moult/rolling-upgrade/internal';
 import { type CertificateSupport, type ClusterConnection, CommandFailed } from '@moult/service';
-import { readGrants } from '../access/manage-access.js';
+import { readGrants } from '../access/run.js';
 import { observeUntilHealthy, isWaitedFor } from '../../rollout/observe-until-healthy.js';
 import { nodesOf } from '../../provisioned/engine/release-of.js';
 import { updateOutputs } from '../../provisioned/rollout/update-outputs.js';
@@ -9,10 +9,11 @@ import { readExpiry } from '../../provisioned/rollout/expired-certificates.js';
 import { openObservedCluster } from '../../provisioned/rollout/open-run.js';
 import { openSsh } from '../../provisioned/rollout/open-ssh.js';
 import {
-  type ClusterSession,
   readCurrentStackState,
   recordsOf,
   secretsOf,
+  type AccountSession,
+  type ClusterSession,
 } from '../../provisioned/session/cluster-session.js';
 import { openAllowedOperatorSecrets } from '../../provisioned/session/cluster-secrets.js';
 import { renewalUnderWay } from '../../state/reread.js';
@@ -58,7 +59,7 @@ export async function replaceExpired(given: ClusterSession): Promise<boolean> {
   return true;
 }
 
-async function findStep(session: ClusterSession): Promise<'reissue' | 'restart' | null> {
+async function findStep(session: AccountSession): Promise<'reissue' | 'restart' | null> {
   const { expired } = await readSecretsNote(recordsOf(session));
   return expired ?? ((await readExpiry(session)) === null ? null : 'reissue');
 }
@@ -97,7 +98,7 @@ async function reissue(
 
 /** Safety rule: the nodes' clocks must confirm the expiry. A wrong local clock would give a working cluster certificates that are not yet valid. */
 async function confirmExpiry(
-  session: ClusterSession,
+  session: AccountSession,
   reach: ClusterConnection,
   nodes: readonly string[],
 ): Promise<void> {

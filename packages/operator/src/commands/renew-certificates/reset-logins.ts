@@ -7,9 +7,10 @@ import { openSsh } from '../../provisioned/rollout/open-ssh.js';
 import { admitSession } from '../../provisioned/session/admit-session.js';
 import { accessContext } from '../../provisioned/session/cluster-secrets.js';
 import {
-  type ClusterSession,
   type LeasedSession,
   secretsOf,
+  type AccountSession,
+  type ClusterSession,
 } from '../../provisioned/session/cluster-session.js';
 import { withClusterLease } from '../../provisioned/stack/with-cluster-lease.js';
 import { type TestedLogin, testLogins } from '../../provisioned/rollout/test-logins.js';
@@ -60,7 +61,7 @@ async function resetRejected(leased: LeasedSession, support: LoginSupport): Prom
   );
 }
 
-function reportNothingToReset({ say, hints }: ClusterSession, tested: readonly TestedLogin[]): void {
+function reportNothingToReset({ say, hints }: AccountSession, tested: readonly TestedLogin[]): void {
   const unknown = tested.filter(({ verdict }) => verdict === 'unknown').map(({ user }) => user);
   if (unknown.length > 0) {
     const because = `Too few members respond to test the login of ${unknown.join(', ')}. Nothing was changed.`;

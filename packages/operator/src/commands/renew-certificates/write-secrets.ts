@@ -2,11 +2,13 @@ import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { type ClusterConnection, CommandFailed, type Rotation, type RotationContext } from '@moult/service';
 import { openSsh } from '../../provisioned/rollout/open-ssh.js';
 import {
-  type ClusterSession,
   stateLocation,
   readCurrentStackState,
   secretsOf,
   recordsOf,
+  type CommandSession,
+  type AccountSession,
+  type ClusterSession,
 } from '../../provisioned/session/cluster-session.js';
 import { openObservedCluster } from '../../provisioned/rollout/open-run.js';
 import { openAllowedOperatorSecrets } from '../../provisioned/session/cluster-secrets.js';
@@ -30,7 +32,7 @@ interface Renewal {
  * Advances a secret rotation until nodes have new secrets to load or it is finished. Every node must already have loaded the current
  * secrets. Holds the lease, so that no other command replaces a node or writes secrets.
  */
-export async function writeSecrets(from: ClusterSession, what: Renewal): Promise<SecretsNote> {
+export async function writeSecrets(from: CommandSession, what: Renewal): Promise<SecretsNote> {
   const write = (): Promise<SecretsNote> =>
     withClusterLease(from, async ({ session }) => {
       const description = await describe(session);
@@ -52,7 +54,7 @@ export async function writeSecrets(from: ClusterSession, what: Renewal): Promise
  * Removes dead agents from the cluster, so that they do not hold up its rotation.
  * @throws {CommandFailed} (1) if the service has no agents.
  */
-export async function removeAgents(session: ClusterSession, names: readonly string[]): Promise<void> {
+export async function removeAgents(session: CommandSession, names: readonly string[]): Promise<void> {
   const { name, rotations } = session.release.service;
   const rotation = rotations?.['default'];
   if (rotation?.removeAgents === undefined)
@@ -64,7 +66,7 @@ export async function removeAgents(session: ClusterSession, names: readonly stri
 }
 
 function buildContext(
-  session: ClusterSession,
+  session: AccountSession,
   description: ClusterDescription,
   reach: ClusterConnection,
 ): RotationContext {
@@ -74,7 +76,7 @@ function buildContext(
   return { description, reach, operators, typed: hints, say, now: session.now().getTime() };
 }
 
-async function describe(session: ClusterSession): Promise<ClusterDescription> {
+async function describe(session: AccountSession): Promise<ClusterDescription> {
   const at = stateLocation(session);
   const state = await readCurrentStackState(session);
   if (state?.description != null) return state.description;
@@ -111,7 +113,7 @@ async function writeStage(
 }
 
 /** Refuses to continue if another command has advanced the rotation, because not every node may have loaded the stage that it wrote. */
-function refuseOvertaken({ hints }: ClusterSession, seen: SecretsNote, now: SecretsNote): void {
+function refuseOvertaken({ hints }: AccountSession, seen: SecretsNote, now: SecretsNote): void {
   if (JSON.stringify(seen) === JSON.stringify(now)) return;
   throw CommandFailed.of(
     'renewal-overtaken',

@@ -1,5 +1,4 @@
-import type { RunOptions } from '../open-cluster.js';
-import type { Command } from '../command.js';
+import type { Command, RunOptions } from '../command.js';
 import { rolloutOptions, unusedYesOption } from '../options.js';
 
 /** The command `repair`. */
@@ -13,7 +12,7 @@ export const repairCommand: Command<RunOptions> = {
   options: [...rolloutOptions, unusedYesOption],
   json: 'result',
   progress: 'steps',
-  definition: 'own',
   credentials: 'to-last',
+  admission: () => 'create',
   load: () => import('./run.js'),
 };

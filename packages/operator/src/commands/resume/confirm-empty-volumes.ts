@@ -2,7 +2,7 @@ import { markEmpty, readFormatStage } from '@moult/aws/internal';
 import { CommandFailed, poll } from '@moult/service';
 import { decideAction } from '../../rollout/admit-action.js';
 import type { ProvisionedCluster } from '../../provisioned/rollout/provisioned-cluster.js';
-import type { ClusterSession } from '../../provisioned/session/cluster-session.js';
+import type { MemberSession } from '../../provisioned/session/cluster-session.js';
 
 /** Timeout for a new tag to appear in EC2's listings (ms). AWS advises retrying for up to five minutes. */
 const visibleMs = 300_000;
@@ -13,7 +13,7 @@ const visibleMs = 300_000;
  * @throws {CommandFailed} (1) for a volume that the run does not use, (4) for one that is known to have data. No volume is marked then.
  */
 export async function confirmEmptyVolumes(
-  { clients: { ec2Reads }, now, say, interrupts }: ClusterSession,
+  { clients: { ec2Reads }, now, say, interrupts }: MemberSession,
   cluster: ProvisionedCluster,
   named: readonly string[],
 ): Promise<void> {

@@ -2,7 +2,7 @@ import type { RunPurpose } from '@moult/aws/internal';
 import { observeCurrentRun, runUnderWay } from '../../state/current-run.js';
 import { purposeByIntent } from '../../state/unfinished.js';
 import { control } from './control-provisioned.js';
-import { type ClusterSession, recordsOf } from '../../provisioned/session/cluster-session.js';
+import { recordsOf, type ClusterSession } from '../../provisioned/session/cluster-session.js';
 import type { ControlRequest } from '../../rollout/control-run.js';
 import { recordSize } from '../apply/record-deployment.js';
 import { applyClusterSettings, controlSettings, type Disruption } from '../apply/settings-change.js';

@@ -11,7 +11,7 @@ import { isOngoing } from '../../rollout/situation.js';
 import { endResize } from '../../provisioned/rollout/end-resize.js';
 import { readProvisioned } from '../../provisioned/rollout/provisioned-cluster.js';
 import { admitSession, assignCommand } from '../../provisioned/session/admit-session.js';
-import { type ClusterSession, recordsOf, runnerOf } from '../../provisioned/session/cluster-session.js';
+import { recordsOf, runnerOf, type ClusterSession } from '../../provisioned/session/cluster-session.js';
 import type { StackRequest } from '../../provisioned/stack/stack-request.js';
 import { withClusterLease } from '../../provisioned/stack/with-cluster-lease.js';
 import { confirmEmptyVolumes } from './confirm-empty-volumes.js';

@@ -1,5 +1,5 @@
 import type { Command } from '../command.js';
-import type { RunControl } from '../control-run.js';
+import type { RunControl } from './control-run.js';
 import { acceptLossOption, becauseOption, noWritesOption, unusedYesOption } from '../options.js';
 
 /** The command `resume`. */
@@ -28,5 +28,5 @@ export const resumeCommand: Command<RunControl> = {
   json: 'result',
   progress: 'steps',
   credentials: 'to-last',
-  load: async () => (await import('../control-run.js')).implementControl('resume'),
+  load: async () => (await import('./control-run.js')).implementControl('resume'),
 };

@@ -1,5 +1,4 @@
-import type { RunOptions } from '../open-cluster.js';
-import type { Command } from '../command.js';
+import type { Command, RunOptions } from '../command.js';
 import { rolloutOptions, unusedYesOption } from '../options.js';
 
 /** The request of `rollback`. */

@@ -1,5 +1,5 @@
 import { withManagedAdopted } from '../../adopted/with-managed.js';
-import { rollBackDefined } from './recover.js';
+import { rollBackDefined } from './rollback-defined.js';
 import { rollback } from '../../provisioned/rollout/operate.js';
 import { rollBackCluster } from '../../rollout/rollback.js';
 import { checkBackup } from '../check-backup.js';

@@ -9,8 +9,8 @@ import { SshPools } from '../../provisioned/engine/open-cluster.js';
 import { buildConnectionTarget } from '../../provisioned/rollout/open-run.js';
 import {
   clusterId,
-  type ClusterSession,
   readCurrentStackState,
+  type ClusterSession,
 } from '../../provisioned/session/cluster-session.js';
 import type { SshOptions } from '../api.js';
 

@@ -1,9 +1,13 @@
 import type { OpenAdopted, OpenProvisioned } from '../command.js';
 import type { CommandRequest } from './index.js';
 import { createAdoptedAccess, createProvisionedAccess, type NodeAccess, runOnNode } from './node-access.js';
+import type { MemberSession } from '../../provisioned/session/cluster-session.js';
 
 /** Runs a command on a node, and returns its exit code. */
-export async function runProvisioned({ session }: OpenProvisioned, request: CommandRequest): Promise<number> {
+export async function runProvisioned(
+  { session }: OpenProvisioned<MemberSession>,
+  request: CommandRequest,
+): Promise<number> {
   return runWords(await createProvisionedAccess(session), request);
 }
 

@@ -1,9 +1,9 @@
 import { runAsRoot } from '@moult/aws/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { withMemberScripts } from '../../backup/member-scripts.js';
-import type { ClusterSession } from '../../provisioned/session/cluster-session.js';
 import { type ArchiveState, judgeArchive, unknownArchive } from './judge-archive.js';
 import type { ArchiveStatus } from '../results.js';
+import type { ClusterSession } from '../../provisioned/session/cluster-session.js';
 
 /** The deadline for reading the archive's state (ms). It exceeds the script's own limits. */
 const readMs = 100_000;

@@ -2,11 +2,11 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { openObservedCluster } from '../../provisioned/rollout/open-run.js';
-import type { ClusterSession } from '../../provisioned/session/cluster-session.js';
 import { warnOfMissingDenial } from '../../provisioned/stack/role-denial.js';
 import { shellWord } from '../../messages/shell-word.js';
 import type { DefinedCluster } from '../../locate/defined-cluster.js';
 import type { Running } from './missing-protections.js';
+import type { AccountSession, ClusterSession } from '../../provisioned/session/cluster-session.js';
 
 type Cluster = Pick<DefinedCluster, 'hints' | 'invocation' | 'service'>;
 
@@ -28,7 +28,7 @@ export async function readMissingIsolation(
 }
 
 /** Warns if the nodes' role may read other clusters' parameters. `command` applies the denial. Never rejects. */
-export function readMissingDenial(session: ClusterSession, command: string): Promise<readonly string[]> {
+export function readMissingDenial(session: AccountSession, command: string): Promise<readonly string[]> {
   return attempt("the nodes' IAM role", warnOfMissingDenial(session, command));
 }
 

@@ -3,7 +3,11 @@ import type { ServiceImages } from '@moult/image-builder';
 import { updatesRecord } from '@moult/image-builder/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { openObservedCluster } from '../../provisioned/rollout/open-run.js';
-import { type ClusterSession, secretsOf } from '../../provisioned/session/cluster-session.js';
+import {
+  secretsOf,
+  type AccountSession,
+  type ClusterSession,
+} from '../../provisioned/session/cluster-session.js';
 import type { DefinedCluster } from '../../locate/defined-cluster.js';
 import { formatAwsCommand } from '../../messages/aws-command.js';
 
@@ -108,7 +112,7 @@ function listImageProtections(paths: readonly string[]): readonly Protection[] {
     .map(([path, risk]) => ({ test: `[ -e ${path} ]`, risk }));
 }
 
-function listServiceProtections(service: Cluster['service'], session: ClusterSession): readonly Protection[] {
+function listServiceProtections(service: Cluster['service'], session: AccountSession): readonly Protection[] {
   return (service.provisioning?.protections ?? []).map(({ test, risk, condition, secret }) => {
     const name = `${secretsOf(session).nodes.path}/${secret.name}`;
     const store = formatAwsCommand(

@@ -1,12 +1,13 @@
 import { expect, test } from 'vitest';
 import { describeExpiry } from '../../adopted/certificate-ends.js';
-import { manageBackups } from '../../backup/backup.js';
 import { BackupAccount } from '../../testing/backup-account.js';
 import { definedConsul } from '../../testing/defined-consul.js';
 import { resolved } from '../../testing/definitions.js';
 import { readReleaseStatus } from '../../testing/release-status.js';
 import { SimulatedOperator } from '../../testing/simulated-operator.js';
 import { chooseBackupLimit, readMonitoring } from './monitoring.js';
+import { runCommand } from '../../testing/run-commands.js';
+import { backupCommand } from '../backup/index.js';
 
 test('a backup is overdue if maxAge is set, and the newest is older or missing', async () => {
   const { session } = new BackupAccount();
@@ -21,7 +22,7 @@ test('a backup is overdue if maxAge is set, and the newest is older or missing',
   expect(await read(0)).toEqual({ id: null, at: null, ageSeconds: null, isOverdue: false });
   expect(await read(0, '2h')).toMatchObject({ isOverdue: true });
   const confirm = () => Promise.resolve(true);
-  for (const hours of [0, 5]) await manageBackups(after(hours), { does: 'take' }, confirm);
+  for (const hours of [0, 5]) await runCommand(backupCommand, after(hours), {}, confirm);
   expect(await read(7, '2h')).toMatchObject({ ageSeconds: 7_200, isOverdue: false });
   expect(await read(8, '2h')).toMatchObject({ ageSeconds: 10_800, isOverdue: true });
   expect(said.filter((line) => /^warning: .*maxAge/.test(line))).toHaveLength(2);
@@ -51,7 +52,7 @@ test("a ready-made release's status reports production as overdue until its firs
   const read = async () => (await readReleaseStatus({ ...account.session, release })).backup;
   expect(await read()).toMatchObject({ id: null, isOverdue: true });
   const confirm = () => Promise.resolve(true);
-  await manageBackups({ ...account.session, release }, { does: 'take' }, confirm);
+  await runCommand(backupCommand, { ...account.session, release }, {}, confirm);
   expect(await read()).toMatchObject({ isOverdue: false });
 });
 

@@ -5,7 +5,11 @@ import { assessBackups, describeUnrestorable } from '../../backup/restorable-bac
 import { parseDuration } from '../../account/settings/duration.js';
 import { isProduction } from '../../definition/production.js';
 import type { DefinedCluster } from '../../locate/defined-cluster.js';
-import { type ClusterSession, secretsOf } from '../../provisioned/session/cluster-session.js';
+import {
+  secretsOf,
+  type AccountSession,
+  type ClusterSession,
+} from '../../provisioned/session/cluster-session.js';
 import { readArchiveStatus } from './archive-status.js';
 import type { ArchiveStatus, ClusterStatus } from '../results.js';
 
@@ -46,7 +50,7 @@ export async function readMonitoring(
 
 /** Reads the newest restorable backup, and warns if it is overdue. Null if the backups cannot be read. */
 export function readBackupStatus(
-  session: ClusterSession,
+  session: AccountSession,
   archive: ArchiveStatus | undefined,
   limit: BackupLimit | undefined,
 ): Promise<Monitoring['backup']> {
@@ -55,13 +59,13 @@ export function readBackupStatus(
   );
 }
 
-function warnOfUnreadable({ say }: ClusterSession, what: string, error: unknown): null {
+function warnOfUnreadable({ say }: AccountSession, what: string, error: unknown): null {
   say(`warning: cannot read the ${what}: ${errorMessage(error)}`);
   return null;
 }
 
 async function readBackupAge(
-  session: ClusterSession,
+  session: AccountSession,
   archive: ArchiveStatus | undefined,
   limit: BackupLimit | undefined,
 ): Promise<Monitoring['backup']> {
@@ -100,7 +104,7 @@ function exceedsLimit(
 }
 
 function describeOverdue(
-  { hints }: ClusterSession,
+  { hints }: AccountSession,
   state: string,
   { maxAge, isDefault }: BackupLimit,
 ): string {
@@ -109,7 +113,7 @@ function describeOverdue(
   return `warning: ${state}, but ${limit}. To take one: ${hints.other('backup')}`;
 }
 
-async function readCertificates(session: ClusterSession): Promise<Monitoring['certificates']> {
+async function readCertificates(session: AccountSession): Promise<Monitoring['certificates']> {
   const { provisioning, access } = session.release.service;
   const { nodes, operators } = secretsOf(session);
   const names = (await nodes.list()).filter(

@@ -10,13 +10,13 @@ import {
 import { readMissingProtections, readMissingReleaseProtections } from './missing-protections.js';
 import type { Status } from '../../provisioned/rollout/operate.js';
 import { readProvisioned } from '../../provisioned/rollout/provisioned-cluster.js';
-import type { ClusterSession } from '../../provisioned/session/cluster-session.js';
 import { formatNodeHints } from '../../messages/ssh-command.js';
 import { printClusterStatus, type RunStatus } from '../../rollout/status.js';
 import type { OpenAdopted, OpenProvisioned } from '../command.js';
 import type { ClusterStatus, NodeStatus } from '../results.js';
 import { chooseBackupLimit, readBackupStatus, readMonitoring } from './monitoring.js';
 import { describeWithWarnings } from './status-warnings.js';
+import type { AccountSession } from '../../provisioned/session/cluster-session.js';
 
 /** The current run, and the health of every member. */
 export type StatusResult = Omit<ClusterStatus, 'next'>;
@@ -57,7 +57,7 @@ export async function runProvisioned({
 }
 
 /** A release reports its backup only in production. */
-async function readReleaseBackup(session: ClusterSession): Promise<Pick<ClusterStatus, 'backup'>> {
+async function readReleaseBackup(session: AccountSession): Promise<Pick<ClusterStatus, 'backup'>> {
   const { config, release, requireRehearsal = false } = session;
   const limit = chooseBackupLimit({
     access: {},

@@ -1,4 +1,4 @@
-import type { SweptEnvironment } from './sweep.js';
+import type { SweptEnvironment } from './run.js';
 import type { Command } from '../command.js';
 import { unusedYesOption } from '../options.js';
 

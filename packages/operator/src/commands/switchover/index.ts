@@ -1,6 +1,5 @@
-import type { RunOptions } from '../open-cluster.js';
 import type { LeaderChange } from '../../rollout/switchover/switch-over.js';
-import type { Command } from '../command.js';
+import type { Command, RunOptions } from '../command.js';
 import { acceptLossOption, yesOption } from '../options.js';
 
 /** The request of `switchover`. */
@@ -22,5 +21,6 @@ export const switchoverCommand: Command<CommandRequest, LeaderChange> = {
   json: 'result',
   progress: 'events',
   credentials: 'to-last',
+  admission: () => 'switchover',
   load: () => import('./run.js'),
 };

@@ -1,20 +1,72 @@
-import type { LeaderChange } from '../../rollout/switchover/switch-over.js';
-import { switchOverAdopted, switchOverProvisioned } from './switchover-commands.js';
-import type { OpenAdopted, OpenProvisioned } from '../command.js';
+import { CommandFailed } from '@moult/service';
+import { observeAdopted } from '../../adopted/adopted-target.js';
+import { loadRecordedService } from '../../adopted/cluster/services.js';
+import { readManagedAdopted } from '../../adopted/managed-adopted.js';
+import { openAdopted } from '../../adopted/open-adopted.js';
+import { nodesOf } from '../../provisioned/engine/release-of.js';
+import { openObservedCluster } from '../../provisioned/rollout/open-run.js';
+import { openSsh } from '../../provisioned/rollout/open-ssh.js';
+import { readProvisioned } from '../../provisioned/rollout/provisioned-cluster.js';
+import { requireLogins, restartUses } from '../../provisioned/rollout/rejected-logins.js';
+import { observeUntilHealthy } from '../../rollout/observe-until-healthy.js';
+import { type LeaderChange, switchOver, validateSwitchover } from '../../rollout/switchover/switch-over.js';
 import type { CommandRequest } from './index.js';
+import type { OpenAdopted, OpenProvisioned } from '../command.js';
+import type { CommandSession } from '../../provisioned/session/cluster-session.js';
 
-/** Moves the leader. */
-export function runProvisioned(
-  { session, confirm }: OpenProvisioned,
+/** Moves the leader of a cluster that Moult created. */
+export async function runAdmitted(
+  { session, confirm }: OpenProvisioned<CommandSession>,
   { node }: CommandRequest,
 ): Promise<LeaderChange> {
-  return switchOverProvisioned(session, { node, confirm });
+  const { service } = session.release;
+  const { stack, situation, runner } = await readProvisioned(session);
+  if (stack === null || situation.kind === 'no-machines') {
+    const because = `No cluster runs in ${session.config.environment}.`;
+    throw CommandFailed.of('no-cluster', 4, because, session.hints.other('status'));
+  }
+  const nodes = nodesOf(stack);
+  const names = nodes.map(({ name }) => name);
+  validateSwitchover(service, names, node);
+  await openSsh(session);
+  // The former leader may restart, and must then log in to the new one.
+  await requireLogins(session, stack, restartUses);
+  await using opened = await openObservedCluster(session, stack);
+  return await switchOver(
+    {
+      service,
+      runner,
+      scope: session.operations,
+      connection: opened.reach,
+      clock: opened.observationPorts.clock,
+      observe: async () =>
+        (await observeUntilHealthy(opened.observationPorts, { cluster: stack.cluster, nodes })).service,
+    },
+    { node, confirm },
+  );
 }
 
-/** Moves the leader. */
-export function runAdopted(
-  adopted: OpenAdopted,
+/** Moves the leader of an adopted cluster. */
+export async function runAdopted(
+  { account, cluster, confirm }: OpenAdopted,
   { node, acceptLoss }: CommandRequest,
 ): Promise<LeaderChange> {
-  return switchOverAdopted(adopted, { node, acceptLoss, confirm: adopted.confirm });
+  const connect = (): ReturnType<typeof openAdopted> => openAdopted(account, cluster);
+  const managed = await readManagedAdopted({ account, cluster }, connect, { acceptLoss });
+  const { scope, runner } = managed.forCommand('switchover');
+  const service = await loadRecordedService(account.services, cluster);
+  const names = cluster.nodes.map(({ name }) => name);
+  validateSwitchover(service, names, node);
+  await using opened = await connect();
+  return await switchOver(
+    {
+      service,
+      runner,
+      scope,
+      connection: opened.connection,
+      clock: opened.observationPorts.clock,
+      observe: async () => (await observeAdopted({ account, cluster, opened })).service,
+    },
+    { node, confirm },
+  );
 }

@@ -1,7 +1,46 @@
-import { testCreate, type ThrowawayOptions } from './test-create.js';
 import type { SessionOptions } from '../../provisioned/session/open-session.js';
+import { create } from '../../provisioned/rollout/create.js';
+import { type OpenThrowaway, openThrowaway, sayFailed, type Throwaway } from '../rehearse/throwaway.js';
 
-/** Runs the test in a new throwaway environment. */
-export function runInAccount(options: SessionOptions, request: ThrowawayOptions): Promise<void> {
-  return testCreate(options, request);
+/** The options of a throwaway environment. */
+export interface ThrowawayOptions {
+  readonly keepOnFailure?: boolean;
+  /** Time (ms) after which a sweep may remove the environment, even if this process has died. */
+  readonly lifeMs?: number;
+}
+
+/** Milliseconds after which a sweep may remove a throwaway environment. */
+const defaultLifeMs = 2 * 3_600_000;
+
+/** Creates a cluster in a throwaway environment and removes it completely, even if interrupted. */
+export async function runInAccount(parts: SessionOptions, options: ThrowawayOptions): Promise<void> {
+  return runInThrowaway(parts, options, ({ session }) => create(session));
+}
+
+/** Runs `work` in a throwaway environment and removes it afterwards, unless a failed one is to be kept. */
+export async function runInThrowaway(
+  parts: SessionOptions,
+  { keepOnFailure = false, lifeMs = defaultLifeMs }: ThrowawayOptions,
+  work: (throwaway: Throwaway) => Promise<unknown>,
+): Promise<void> {
+  const throwaway = await openThrowaway(parts, lifeMs);
+  let hasPassed = false;
+  try {
+    await work(throwaway);
+    hasPassed = true;
+  } catch (error) {
+    sayFailed(throwaway.session, error);
+    throw error;
+  } finally {
+    // An interrupted run does not count as failed.
+    if (keepOnFailure && !hasPassed && parts.interrupts.readStopRequest() === 'none')
+      await keepAndSay(throwaway);
+    else await throwaway.remove();
+  }
+}
+
+async function keepAndSay({ session, keep }: OpenThrowaway): Promise<void> {
+  const { environment, identity, commands } = await keep();
+  session.say(`kept: ${environment}; its key is in ${identity}`);
+  session.say(`to remove it: ${commands.destroy}`);
 }

@@ -1,4 +1,4 @@
-import type { ThrowawayOptions } from '../test-create/test-create.js';
+import type { ThrowawayOptions } from '../test-create/run.js';
 import type { Command } from '../command.js';
 import { keepOnFailureOption, unusedYesOption } from '../options.js';
 

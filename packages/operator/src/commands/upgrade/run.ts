@@ -8,7 +8,7 @@ import type { CommandRequest } from './index.js';
 
 /** Upgrades the cluster to the release, or resumes. */
 export function runProvisioned({ session }: OpenProvisioned, { backup }: CommandRequest): Promise<void> {
-  return upgradeWithBackup({ ...session, backup: backup === false ? false : undefined });
+  return upgradeWithBackup(session, backup === false ? false : undefined);
 }
 
 /** Upgrades the cluster to an image, or resumes. */

@@ -1,11 +1,16 @@
 import { type LoginEntry, type LoginEvent, S3LoginJournal } from '@moult/aws/internal';
 import { clusterPrefix } from '../engine/open-cluster.js';
-import { clusterId, type ClusterSession, recordsLocation } from '../session/cluster-session.js';
+import {
+  clusterId,
+  recordsLocation,
+  type AccountSession,
+  type MemberSession,
+} from '../session/cluster-session.js';
 import { findLastEntry, listIssuedLogins, listRevokedLogins } from './decide-logins.js';
 
 /** Reads the journal of logins of the session's cluster, or of the cluster with its name in another environment. */
 export async function readLoginEntries(
-  session: ClusterSession,
+  session: AccountSession,
   environment: string = session.config.environment,
 ): Promise<readonly LoginEntry[]> {
   const prefix = clusterPrefix({ ...clusterId(session), environment });
@@ -14,7 +19,7 @@ export async function readLoginEntries(
 }
 
 /** Appends an event to the cluster's journal of logins. */
-export function recordLoginEvent(session: ClusterSession, event: LoginEvent): Promise<void> {
+export function recordLoginEvent(session: MemberSession, event: LoginEvent): Promise<void> {
   const entry = { ...event, by: session.holder, at: session.now().toISOString() };
   return new S3LoginJournal(session.clients.s3, recordsLocation(session)).record(entry);
 }
@@ -24,7 +29,7 @@ export function recordLoginEvent(session: ClusterSession, event: LoginEvent): Pr
  * backup still has them.
  */
 export async function recordEnd(
-  session: ClusterSession,
+  session: MemberSession,
   application: string,
   found: readonly string[],
 ): Promise<void> {
@@ -37,20 +42,20 @@ export async function recordEnd(
 }
 
 /** The ids of the logins that must not work in data from this environment: those that it has revoked, and those that this cluster has. */
-export async function readRevokedLogins(session: ClusterSession, source: string): Promise<readonly string[]> {
+export async function readRevokedLogins(session: AccountSession, source: string): Promise<readonly string[]> {
   if (typeof session.release.service.access?.logins !== 'object') return [];
   const inherited = source === session.config.environment ? [] : await readLoginEntries(session, source);
   return listRevokedLogins([...inherited, ...(await readLoginEntries(session))]);
 }
 
 /** Whether a restore has removed an application's login, which a newer backup may still have, and nothing has happened to it since. */
-export async function isLost(session: ClusterSession, application: string): Promise<boolean> {
+export async function isLost(session: AccountSession, application: string): Promise<boolean> {
   return findLastEntry(await readLoginEntries(session), application)?.kind === 'lost';
 }
 
 /** The grant that a restore has removed from an application, unless its access has been issued or ended since. */
 export async function readLostGrant(
-  session: ClusterSession,
+  session: AccountSession,
   application: string,
 ): Promise<string | undefined> {
   const last = findLastEntry(await readLoginEntries(session), application);

@@ -14,6 +14,7 @@ import { newest } from '../../testing/recovery-setup.js';
 import { description } from '../../testing/test-session.js';
 import { readLoginEntries, readRevokedLogins, recordLoginEvent } from './login-journal.js';
 import { RestoredLogins } from './restored-logins.js';
+import { admitStep } from '../../testing/run-commands.js';
 
 /** `billing` is revoked after the backup, `shipping` is new, and `orders` is unchanged. */
 async function createChangedCluster(): Promise<LoginCluster> {
@@ -205,7 +206,7 @@ test('a rollback to unconverted data keeps revocations too, even if the final ch
   using _plan = vi.spyOn(terraform, 'planStack').mockRejectedValue(new Error('Terraform failed'));
   cluster.logins = cluster.backedUp;
   const plan = { intent: 'rollback', hash: 'a', moves: [], conversion: { way: 'back' } };
-  const checked = createStackDeployment(cluster.speaking, { description }).recheck(plan as never);
+  const checked = createStackDeployment(admitStep(cluster.speaking), { description }).recheck(plan as never);
   await expect(checked).rejects.toThrow('Terraform failed');
   expect(await cluster.describe()).toEqual(settled);
 });

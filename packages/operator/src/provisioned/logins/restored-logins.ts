@@ -1,6 +1,6 @@
 import type { LoginEntry } from '@moult/aws/internal';
 import type { AccessContext, ApplicationLogin, ApplicationLogins } from '@moult/service';
-import { type ClusterSession, secretsOf } from '../session/cluster-session.js';
+import { type ClusterSession, secretsOf, type AccountSession } from '../session/cluster-session.js';
 import { shellWord } from '../../messages/shell-word.js';
 import { type AccessRecords, findLostApplications, findUngrantedLogins } from './decide-logins.js';
 import { readLoginEntries, readRevokedLogins, recordLoginEvent } from './login-journal.js';
@@ -156,7 +156,7 @@ export class RestoredLogins {
 
 /** Whether this cluster's secrets were kept since the time of some data. Another environment never had them, and `destroy --delete-data` deletes all. */
 export async function hasRecordsSince(
-  session: ClusterSession,
+  session: AccountSession,
   { environment, at }: Pick<RestoredSource, 'at' | 'environment'>,
 ): Promise<boolean> {
   if (environment !== session.config.environment) return false;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { ClusterSession } from '../session/cluster-session.js';
-import { runPreflightChecks } from '../../commands/preflight/preflight.js';
+import { runPreflightChecks } from '../../commands/preflight/run.js';
 import { type AwsAnswers, awsClients, named } from '../../testing/aws-clients.js';
 import { account, testSession, description, instances } from '../../testing/test-session.js';
 import { checkAccount } from './check-account.js';

@@ -6,6 +6,7 @@ import { fakeTerraform } from '../../testing/fake-terraform.js';
 import { recordedSession } from '../../testing/recorded-session.js';
 import { account, testSession } from '../../testing/test-session.js';
 import { applyStack, planStack } from './apply-stack.js';
+import { admitStep } from '../../testing/run-commands.js';
 
 // Safety rule: with wrong values, Terraform would plan to shrink a volume, or instances would have no root volume to boot from.
 test("Terraform gets the actual volume sizes and the image's root device name", async () => {
@@ -17,7 +18,7 @@ test("Terraform gets the actual volume sizes and the image's root device name", 
     ],
   };
   const { session, specs } = testSession(account({ DescribeVolumesCommand }));
-  await expect(planStack(session)).rejects.toThrow('Terraform is not started here');
+  await expect(planStack(admitStep(session))).rejects.toThrow('Terraform is not started here');
   expect(specs).toMatchObject([{ volumeSizes: { 'consul-2': 20 }, rootDevice: '/dev/sda1' }]);
 });
 
@@ -26,7 +27,7 @@ test('a role gets a permissions boundary only if one is configured', async () =>
   const permissionsBoundary = 'arn:aws:iam::123456789012:policy/boundary';
   const bounded = { ...session, config: { ...session.config, permissionsBoundary } };
   for (const one of [bounded, session])
-    await expect(planStack(one)).rejects.toThrow('Terraform is not started here');
+    await expect(planStack(admitStep(one))).rejects.toThrow('Terraform is not started here');
   expect(specs.map((spec) => spec.permissionsBoundary)).toEqual([permissionsBoundary, undefined]);
 });
 
@@ -39,9 +40,9 @@ test.each([
     const changes = [{ type: 'aws_launch_template', action: 'update' }] as const;
     const { session, folder, commands } = fakeTerraform(recordedSession().session, { changes });
     writeFileSync(join(folder, 'tfplan'), 'saved');
-    await planStack(session);
+    await planStack(admitStep(session));
     const before = commands().length;
-    await applyStack(session, { hasShownPlan });
+    await applyStack(admitStep(session), { hasShownPlan });
     expect(
       commands()
         .slice(before)

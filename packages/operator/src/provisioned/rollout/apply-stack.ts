@@ -4,11 +4,14 @@ import { CommandFailed } from '@moult/service';
 import { chooseSpec, type ChosenSpec } from '../stack/choose-spec.js';
 import { findSurplusVolumes, type StackState, volumesIn } from '../session/stack-state.js';
 import {
-  type ClusterSession,
   readCurrentStackState,
   clusterId,
   storesOf,
   stateLocation,
+  type CommandSession,
+  type AccountSession,
+  type MemberSession,
+  type ClusterSession,
 } from '../session/cluster-session.js';
 import { claimCluster, refuseDefinedCluster } from '../session/cluster-owner.js';
 import { clientLines } from '../session/resolve-clients.js';
@@ -59,7 +62,7 @@ export interface AppliedStack extends Pick<ChosenSpec, 'image' | 'strategy'> {
  * Applies the release's Terraform configuration after checking the plan for destructive changes, and reads the outputs. It first removes
  * leftover resources of a killed run, and holds the lease so that no rollout runs meanwhile.
  */
-export async function applyStack(from: ClusterSession, request: StackRequest = {}): Promise<AppliedStack> {
+export async function applyStack(from: CommandSession, request: StackRequest = {}): Promise<AppliedStack> {
   const applied = await withClusterLease(from, async (leased) => {
     const { session } = leased;
     await claim(session);
@@ -117,14 +120,14 @@ async function obtainPlan(
   return stack.explained(await stack.plan());
 }
 
-function stopIfInterrupted({ interrupts }: ClusterSession): void {
+function stopIfInterrupted({ interrupts }: MemberSession): void {
   if (interrupts.readStopRequest() !== 'none')
     throw new DOMException('stopped after Terraform, before any instance was changed', 'AbortError');
 }
 
 /** Applies the stack, ensures the secrets that instances read at boot, publishes the outputs, and grows the file systems of enlarged volumes. */
 export async function applyStackWithSecrets(
-  session: ClusterSession,
+  session: CommandSession,
   request: StackRequest = {},
 ): Promise<AppliedStack> {
   const applied = await applyStack(session, request);
@@ -137,7 +140,7 @@ export async function applyStackWithSecrets(
   return applied;
 }
 
-async function claim(session: ClusterSession): Promise<void> {
+async function claim(session: AccountSession): Promise<void> {
   const stores = storesOf(session);
   await refuseRunningTerraform(stores.records, session.hints);
   if (!isDefined(session.release)) await refuseDefinedCluster(stores);
@@ -188,7 +191,7 @@ export interface StackPlan extends Pick<ChosenSpec, 'image' | 'strategy' | 'isSs
 
 /** Plans the stack without applying it. `last` determines whether the previous plan is reused if nothing has changed. */
 export async function planStack(
-  from: ClusterSession,
+  from: CommandSession,
   last: LastPlan = 'ignored',
   request: StackRequest = {},
 ): Promise<StackPlan> {
@@ -215,7 +218,7 @@ export async function planStack(
   });
 }
 
-async function sayStrays(session: ClusterSession, state: StackState | null): Promise<void> {
+async function sayStrays(session: AccountSession, state: StackState | null): Promise<void> {
   const at = { ...clusterId(session), bucket: session.stateBucket };
   for (const line of await describeStrayStates(session.clients.s3, at, state)) session.say(line);
 }
@@ -238,7 +241,7 @@ async function chooseWithKept(
 
 /** Adjusts Terraform's input to existing resources: the data volumes and the IAM role's name. */
 async function withExisting(
-  session: ClusterSession,
+  session: AccountSession,
   request: StackRequest,
   wanted: ChosenSpec['spec'],
   { state, volumes }: { readonly state: StackState | null; readonly volumes: ReclaimedData['volumes'] },

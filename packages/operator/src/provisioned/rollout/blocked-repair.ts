@@ -5,8 +5,8 @@ import { runOf } from '../../state/operation.js';
 import { readUnfinished } from '../../state/unfinished.js';
 import type { RepairAdvice } from '../../rollout/managed-cluster.js';
 import { assignCommand } from '../session/admit-session.js';
-import type { ClusterSession } from '../session/cluster-session.js';
 import { adviseExpiry } from './expired-certificates.js';
+import type { ClusterSession } from '../session/cluster-session.js';
 
 /**
  * The advice of `status` while an unfinished operation refuses every repair, or null. Expired certificates come first if they may be

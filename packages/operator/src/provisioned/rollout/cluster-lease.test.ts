@@ -9,10 +9,10 @@ import type { AwsAnswers } from '../../testing/aws-clients.js';
 import { clusterTags, recordedSession } from '../../testing/recorded-session.js';
 import { description, instances } from '../../testing/test-session.js';
 import { applyStack, planStack } from './apply-stack.js';
-import { destroy } from '../../commands/destroy/destroy.js';
 import { restoreSharedSecret } from './restore-shared-secret.js';
 import { writeSecrets } from '../../commands/renew-certificates/write-secrets.js';
 import { requireProvisioning } from '../release/desired-deployment.js';
+import { destroy, admitStep } from '../../testing/run-commands.js';
 
 const keepData = { deleteData: false, confirm: () => Promise.resolve(true) };
 const template = { LaunchTemplateId: 'lt-0a', Tags: clusterTags() };
@@ -23,12 +23,15 @@ function restoreGossipKey(session: ClusterSession): Promise<void> {
   const sharedSecret = { name: 'gossip-key', byHand: '', ask };
   const provisioning = { ...requireProvisioning(session.release), sharedSecret };
   const service = { ...session.release.service, provisioning };
-  return restoreSharedSecret({ ...session, release: { ...session.release, service } }, description);
+  return restoreSharedSecret(
+    admitStep({ ...session, release: { ...session.release, service } }),
+    description,
+  );
 }
 
 async function rotateSecrets(session: ClusterSession): Promise<unknown> {
   const renewal = { next: () => null, write: () => Promise.resolve('changed') } as unknown as Rotation;
-  return writeSecrets(session, {
+  return writeSecrets(admitStep(session), {
     renewal,
     note: await readSecretsNote(recordsOf(session)),
     direction: 'forward',
@@ -36,15 +39,15 @@ async function rotateSecrets(session: ClusterSession): Promise<unknown> {
 }
 
 test.each<[string, (session: ClusterSession) => Promise<unknown>, AwsAnswers]>([
-  ['applyStack', applyStack, {}],
-  ['planStack', planStack, {}],
+  ['applyStack', (session) => applyStack(admitStep(session)), {}],
+  ['planStack', (session) => planStack(admitStep(session)), {}],
   [
     'destroy',
     (session) => destroy(session, keepData),
     { DescribeLaunchTemplatesCommand: { LaunchTemplates: [template] } },
   ],
   ['destroy of a cluster without resources', (session) => destroy(session, keepData), {}],
-  ['ensureSecrets', (session) => ensureSecrets(session, description), {}],
+  ['ensureSecrets', (session) => ensureSecrets(admitStep(session), description), {}],
   [
     'restoreSharedSecret',
     restoreGossipKey,
@@ -55,7 +58,7 @@ test.each<[string, (session: ClusterSession) => Promise<unknown>, AwsAnswers]>([
   const { store, writes, ...account } = recordedSession(answers);
   store.objects.set('moult/prod/consul/current.json', JSON.stringify(lastRun));
   const { session, commands } = fakeTerraform(account.session);
-  await withClusterLease({ ...session, holder: 'grace' }, async () => {
+  await withClusterLease(admitStep({ ...session, holder: 'grace' }), async () => {
     const before = new Map(store.objects);
     await expect(command(session)).rejects.toMatchObject({ exitCode: 3 });
     expect([commands(), writes, store.objects]).toEqual([[], [], before]);

@@ -10,6 +10,7 @@ import { description } from '../../testing/test-session.js';
 import { recordsOf, runnerOf } from '../session/cluster-session.js';
 import { adviseRefusal } from './advise-refusal.js';
 import { stackTarget } from './stack-target.js';
+import { admitStep } from '../../testing/run-commands.js';
 
 const alarm = { node: 'kv-1', setting: 'alarm', value: 'NOSPACE', because: 'full' };
 const refused = { kind: 'refused', because: 'Too small.' } as const;
@@ -29,7 +30,7 @@ async function setUp(verdict: LimitVerdict) {
   scenario.world.service.unsafe = [alarm];
   const observed = await scenario.observe();
   const image = { image: plan.image, serviceVersion: '1.8.7' } as Parameters<typeof stackTarget>[1]['image'];
-  const target = stackTarget(session, { description, image, strategy: 'swap', observed });
+  const target = stackTarget(admitStep(session), { description, image, strategy: 'swap', observed });
   const execute = () =>
     target.deployment.execute('run', plan, () => Promise.reject(new Error('the run began')));
   return { session, steps, target, observed, execute, last: await observeCurrentRun(recordsOf(session)) };

@@ -3,7 +3,7 @@ import type { Intent, Observation, Plan } from '@moult/rolling-upgrade/internal'
 import { CommandFailed, type LimitVerdict } from '@moult/service';
 import { reasonPlaceholder } from '../../messages/command-hints.js';
 import { observeCurrentRun } from '../../state/current-run.js';
-import { type ClusterSession, recordsOf } from '../session/cluster-session.js';
+import { recordsOf, type CommandSession, type ClusterSession } from '../session/cluster-session.js';
 import { withClusterLease } from '../stack/with-cluster-lease.js';
 import { openObservedCluster } from './open-run.js';
 
@@ -47,7 +47,7 @@ export async function checkDataLimits(
  * @throws {CommandFailed} (4)
  */
 export async function applyDataLimits(
-  session: ClusterSession,
+  session: CommandSession,
   stack: ClusterDescription,
   { intent }: Pick<Plan, 'intent'>,
 ): Promise<void> {

@@ -1,8 +1,8 @@
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { runningVersions } from '../../rollout/finalization-state.js';
 import type { DataVersions } from '../../rollout/version-step.js';
-import type { ClusterSession } from '../session/cluster-session.js';
 import { observeStack } from './stack-target.js';
+import type { ClusterSession } from '../session/cluster-session.js';
 
 /** Observes which versions the data of a running cluster has. The caller has opened SSH. */
 export async function observeDataVersions(

@@ -6,7 +6,13 @@ import { reasonPlaceholder } from '../../messages/command-hints.js';
 import { observeCurrentRun, type ObservedRun, runUnderWay } from '../../state/current-run.js';
 import { recordCleanup } from '../../state/records.js';
 import { requireProvisioning } from '../release/desired-deployment.js';
-import { clusterId, type ClusterSession, recordsOf } from '../session/cluster-session.js';
+import {
+  clusterId,
+  type ClusterSession,
+  recordsOf,
+  type CommandSession,
+  type AccountSession,
+} from '../session/cluster-session.js';
 import { findSurplusVolumes, type StackState } from '../session/stack-state.js';
 import { fitSecrets } from '../stack/fit-secrets.js';
 import type { StackRequest } from '../stack/stack-request.js';
@@ -25,7 +31,7 @@ export function countKeptNodes({ resize, nodes }: ClusterDescription, last: Obse
 
 /** Ends a finished or aborted resize at the size that it has reached. Terraform comes last, so that a killed command can be repeated. */
 export async function endResize(
-  session: ClusterSession,
+  session: CommandSession,
   stack: ClusterDescription,
   { onResized }: Pick<StackRequest, 'onResized'> = {},
 ): Promise<ClusterDescription> {
@@ -46,7 +52,7 @@ export async function endResize(
  * Updates everything outside Terraform for a cluster of `count` nodes. Call it under the lease. Safety rule: a volume is retagged only after
  * its member and its instance are gone, and before Terraform forgets it.
  */
-async function releaseNodes(session: ClusterSession, state: StackState | null, count: number): Promise<void> {
+async function releaseNodes(session: AccountSession, state: StackState | null, count: number): Promise<void> {
   const {
     clients: { ec2Reads },
     hints,

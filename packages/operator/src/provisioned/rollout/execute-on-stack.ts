@@ -6,10 +6,10 @@ import { rulesForRun } from '../../rollout/execute-run.js';
 import { settleLocalSnapshots } from '../../rollout/local-snapshots.js';
 import type { Deployment } from '../../rollout/managed-cluster.js';
 import {
-  type ClusterSession,
   readCurrentStackState,
   storesOf,
   runnerOf,
+  type CommandSession,
 } from '../session/cluster-session.js';
 import { holdServiceAddresses } from '../stack/hold-addresses.js';
 import { applyDataLimits } from './data-limits.js';
@@ -20,7 +20,7 @@ import { requireRunLogins } from './rejected-logins.js';
 
 /** Opens a run on a stack's nodes for the duration of `work`, with the steps before and after it. */
 export async function executeOnStack(
-  session: ClusterSession,
+  session: CommandSession,
   stack: { readonly description: ClusterDescription; readonly isResumed?: boolean },
   { run, plan }: { readonly run: string; readonly plan: Plan },
   work: Parameters<Deployment['execute']>[2],

@@ -1,11 +1,11 @@
 import { X509Certificate } from 'node:crypto';
 import { dateText } from '@moult/rolling-upgrade/internal';
 import type { RepairAdvice } from '../../rollout/managed-cluster.js';
-import { type ClusterSession, recordsOf, secretsOf } from '../session/cluster-session.js';
+import { recordsOf, secretsOf, type AccountSession } from '../session/cluster-session.js';
 import { readSecretsNote } from '../../state/secrets-note.js';
 
 /** Returns when the members' stored certificates expired, in milliseconds since the epoch. Null if they are valid, or cannot be replaced. */
-export async function readExpiry(session: ClusterSession): Promise<number | null> {
+export async function readExpiry(session: AccountSession): Promise<number | null> {
   const support = session.release.service.provisioning?.certificates;
   if (support === undefined) return null;
   const secrets = secretsOf(session).nodes;
@@ -23,7 +23,7 @@ function latestExpiry(pem: string): number {
 }
 
 /** The advice if certificates have expired, otherwise null. It precedes any repair, because a new instance would load the same ones. */
-export async function adviseExpiry(session: ClusterSession): Promise<Omit<RepairAdvice, 'out'> | null> {
+export async function adviseExpiry(session: AccountSession): Promise<Omit<RepairAdvice, 'out'> | null> {
   if (session.release.service.provisioning?.certificates === undefined) return null;
   // A caller that may not read the secrets still gets the rest of the status.
   const [end, { expired }] = await Promise.all([

@@ -7,7 +7,15 @@ import {
 } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { CommandFailed } from '@moult/service';
-import { type ClusterSession, clusterId, storesOf, secretsOf, runnerOf } from '../session/cluster-session.js';
+import {
+  type ClusterSession,
+  clusterId,
+  storesOf,
+  secretsOf,
+  runnerOf,
+  type CommandSession,
+  type AccountSession,
+} from '../session/cluster-session.js';
 import { openObservedCluster } from './open-run.js';
 import type { ObservedCluster } from '../engine/open-cluster.js';
 import { accessContext, openAllowedOperatorSecrets } from '../session/cluster-secrets.js';
@@ -32,7 +40,7 @@ import { listClusterCautions } from '../stack/cluster-cautions.js';
 
 /** After a creation: withdraws the permission to format volumes and bootstrap, and tests a write on every member. */
 export async function finishCreation(
-  session: ClusterSession,
+  session: CommandSession,
   description: ClusterDescription,
 ): Promise<ClusterSummary> {
   await endFounding(
@@ -59,7 +67,7 @@ export async function finishCreation(
 
 /** Finishes a repair after which some members may still be down: it skips the test write, and prints the members and the next repair. */
 export async function finishPartialRepair(
-  session: ClusterSession,
+  session: CommandSession,
   description: ClusterDescription,
   repaired: readonly string[] = [],
 ): Promise<ClusterSummary> {
@@ -72,7 +80,7 @@ export async function finishPartialRepair(
 
 /** Withdraws the instances' permission to format volumes and bootstrap. The volumes of `serving` are tagged as holding data. */
 export async function endFounding(
-  session: ClusterSession,
+  session: AccountSession,
   { nodes }: ClusterDescription,
   serving: readonly string[],
 ): Promise<void> {
@@ -94,7 +102,7 @@ export async function endFounding(
 }
 
 /** After an upgrade: turns authentication on if the cluster was created to require it, and prints the members. */
-export async function finishUpgrade(session: ClusterSession, description: ClusterDescription): Promise<void> {
+export async function finishUpgrade(session: CommandSession, description: ClusterDescription): Promise<void> {
   await using opened = await openObservedCluster(session, description);
   // Failing to enable authentication does not fail the upgrade. The summary is printed afterwards, because it says how to log in.
   const refusal = await enableAuthentication(session, description, opened);
@@ -149,9 +157,10 @@ export async function describeCluster(
 }
 
 /** The warnings about a cluster's secrets. */
-export function readCautions(session: ClusterSession): Promise<readonly string[]> {
+export function readCautions(session: ClusterSession | CommandSession): Promise<readonly string[]> {
   const { service } = session.release;
-  const [isRotating, now] = [session.operations?.request.command === 'rotate', session.now().getTime()];
+  const isRotating = 'operations' in session && session.operations.request.command === 'rotate';
+  const now = session.now().getTime();
   return listClusterCautions(storesOf(session), { service, hints: session.hints, isRotating, now });
 }
 
@@ -172,7 +181,7 @@ async function runSmokeTest(
 
 /** Turns authentication on if the cluster was created to require it. Returns the reason for a refusal, or null. */
 async function enableAuthentication(
-  session: ClusterSession,
+  session: AccountSession,
   description: ClusterDescription,
   { reach }: ObservedCluster,
 ): Promise<string | null> {

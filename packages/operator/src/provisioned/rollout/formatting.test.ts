@@ -7,6 +7,7 @@ import { openRun } from './open-run.js';
 import type { ProvisionedCluster } from './provisioned-cluster.js';
 import { recordsOf } from '../session/cluster-session.js';
 import { confirmEmptyVolumes } from '../../commands/resume/confirm-empty-volumes.js';
+import { admitStep } from '../../testing/run-commands.js';
 
 interface Tagging {
   readonly Resources: readonly string[];
@@ -91,7 +92,7 @@ test.each([
 
 test('the volumes of repaired nodes are tagged as holding data, even if the run skipped their mount', async () => {
   const { session, writes } = fakeNodes({});
-  await finishPartialRepair(session, description, ['consul-2']);
+  await finishPartialRepair(admitStep(session), description, ['consul-2']);
   expect(writes.at(-1)?.input).toEqual({
     Resources: ['vol-0b'],
     Tags: [

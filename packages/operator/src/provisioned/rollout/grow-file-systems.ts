@@ -10,7 +10,7 @@ import { cautionLine } from '../../messages/plan-lines.js';
 import { observeUntilHealthy } from '../../rollout/observe-until-healthy.js';
 import { openForObservation, SshPools } from '../engine/open-cluster.js';
 import { nodesOf } from '../engine/release-of.js';
-import { type ClusterSession, clusterId } from '../session/cluster-session.js';
+import { clusterId, type CommandSession, type ClusterSession } from '../session/cluster-session.js';
 import { withClusterLease } from '../stack/with-cluster-lease.js';
 import { buildConnectionTarget } from './open-run.js';
 
@@ -72,7 +72,7 @@ export async function findGrowths(
  * size to wait for, if Terraform's state does not have it.
  */
 export async function growFileSystems(
-  from: ClusterSession,
+  from: CommandSession,
   description: ClusterDescription,
   { only, sizeGiB }: { readonly only?: readonly { readonly node: string }[]; readonly sizeGiB?: number } = {},
 ): Promise<void> {

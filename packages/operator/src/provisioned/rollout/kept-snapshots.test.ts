@@ -1,7 +1,7 @@
 import type { KeptSnapshot } from '@moult/aws/internal';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
-import { pruneSnapshots } from '../../commands/sweep/sweep.js';
+import { pruneSnapshots } from '../../commands/sweep/run.js';
 import { clusterTags, recordedSession } from '../../testing/recorded-session.js';
 import { journalOf } from '../../state/current-run.js';
 import { keptLine } from './kept-snapshots.js';

@@ -9,13 +9,14 @@ import { recordedSession } from '../../testing/recorded-session.js';
 import { description, instances } from '../../testing/test-session.js';
 import { applyStackWithSecrets } from './apply-stack.js';
 import { describeCluster } from './finish-creation.js';
+import { admitStep } from '../../testing/run-commands.js';
 
 test('applying a stack does not generate a replacement for a lost gossip key while instances run', async () => {
   const account = recordedSession({ DescribeInstancesCommand: { Reservations: [{ Instances: instances }] } });
   const { session } = fakeTerraform(account.session);
   const ask = () => Promise.resolve({ kind: 'not-told', because: 'no server is reachable' } as const);
   const service = { ...session.release.service, sharedSecret: { name: 'gossip-key', byHand: '', ask } };
-  const applied = applyStackWithSecrets({ ...session, release: { ...session.release, service } });
+  const applied = applyStackWithSecrets(admitStep({ ...session, release: { ...session.release, service } }));
   await expect(applied).rejects.toMatchObject({ exitCode: 4 });
   expect(account.writes).toEqual([]);
 });

@@ -9,8 +9,8 @@ import {
 import type { OnlyCopy } from '@moult/service';
 import { describeLosses } from '../../rollout/state-at-risk.js';
 import { nodesOf } from '../engine/release-of.js';
-import type { ClusterSession } from '../session/cluster-session.js';
 import { openObservedCluster } from './open-run.js';
+import type { ClusterSession } from '../session/cluster-session.js';
 
 /** The data of rebuilt nodes that has no other copy. */
 export interface RebuildLosses {

@@ -2,7 +2,6 @@ import { join } from 'node:path';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { ServiceRules } from '@moult/rolling-upgrade';
 import { type Plan, settingsSchema } from '@moult/rolling-upgrade/internal';
-import { type ClusterSession } from '../session/cluster-session.js';
 import {
   openCluster,
   type OpenCluster,
@@ -14,6 +13,7 @@ import { tagKeys } from '@moult/aws/internal';
 import { sshRoute } from '../../account/ssh-route.js';
 import { mayLose } from '../../rollout/state-at-risk.js';
 import { requireProvisioning } from '../release/desired-deployment.js';
+import type { ClusterSession } from '../session/cluster-session.js';
 
 /**
  * Opens the cluster for one run. Its resource tags must be the same whenever a plan is resumed, because EC2 idempotency tokens cover the

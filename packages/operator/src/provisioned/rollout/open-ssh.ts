@@ -1,14 +1,14 @@
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { isOngoing } from '../../rollout/situation.js';
-import type { ClusterSession } from '../session/cluster-session.js';
+import type { CommandSession } from '../session/cluster-session.js';
 import { isLockedOut } from '../stack/choose-spec.js';
 import { applyStack } from './apply-stack.js';
 import { readProvisioned } from './provisioned-cluster.js';
 import { sessionOfPrevious, sessionOfRun } from './rollback-session.js';
 
 /** Updates the security group to allow SSH from this machine, if its address has changed. Call it before taking the lease. */
-export async function openSsh(given: ClusterSession): Promise<void> {
+export async function openSsh(given: CommandSession): Promise<void> {
   await moveSsh(given);
 }
 
@@ -23,7 +23,7 @@ interface SshMove {
  * because it is a setting and not this machine's address.
  */
 export async function withBorrowedSsh<Value>(
-  session: ClusterSession,
+  session: CommandSession,
   work: (open: () => Promise<void>) => Promise<Value>,
 ): Promise<Value> {
   const moves: (SshMove | null)[] = [];
@@ -38,14 +38,14 @@ export async function withBorrowedSsh<Value>(
   }
 }
 
-async function moveSsh(given: ClusterSession): Promise<SshMove | null> {
+async function moveSsh(given: CommandSession): Promise<SshMove | null> {
   const applied = await findApplied(given);
   if (applied === null || !(await isLockedOut(applied.session, applied.stack))) return null;
   const { description } = await applyStack(applied.session);
   return { from: applied.stack.choices?.operatorCidr, to: description.choices?.operatorCidr };
 }
 
-async function returnSsh(given: ClusterSession, { from, to }: SshMove): Promise<void> {
+async function returnSsh(given: CommandSession, { from, to }: SshMove): Promise<void> {
   const applied = await findApplied(given);
   // If another command has moved the rule since, that command keeps it.
   if (applied !== null && applied.stack.choices?.operatorCidr === to)
@@ -54,8 +54,8 @@ async function returnSsh(given: ClusterSession, { from, to }: SshMove): Promise<
 
 /** The stack, and a session that applies it without changing the release. Null if Terraform must not be applied now. */
 async function findApplied(
-  given: ClusterSession,
-): Promise<{ readonly session: ClusterSession; readonly stack: ClusterDescription } | null> {
+  given: CommandSession,
+): Promise<{ readonly session: CommandSession; readonly stack: ClusterDescription } | null> {
   const { situation, stack } = await readProvisioned(given);
   // A run that is executing would lose its own access. A stopped one opens SSH again when it resumes.
   if (situation.kind === 'under-way' || situation.kind === 'aborting') return null;

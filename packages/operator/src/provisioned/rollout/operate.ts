@@ -3,9 +3,9 @@ import { rollBackCluster } from '../../rollout/rollback.js';
 import type { RunStatus } from '../../rollout/status.js';
 import { upgradeCluster } from '../../rollout/upgrade.js';
 import { readProvisioned } from './provisioned-cluster.js';
-import type { ClusterSession } from '../session/cluster-session.js';
 import type { ClusterSummary } from './summary.js';
 import type { StackRequest } from '../stack/stack-request.js';
+import type { ClusterSession } from '../session/cluster-session.js';
 
 /** The result of `status --json`. */
 export interface Status extends RunStatus {

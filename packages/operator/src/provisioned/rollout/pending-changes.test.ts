@@ -3,6 +3,7 @@ import { recordedSession, stateKey } from '../../testing/recorded-session.js';
 import * as stacks from './apply-stack.js';
 import { createStackDeployment } from './stack-target.js';
 import { description } from '../../testing/test-session.js';
+import { admitStep } from '../../testing/run-commands.js';
 
 const role = { action: 'update', address: 'aws_iam_role_policy.role' };
 
@@ -16,10 +17,9 @@ async function recheck(policy: string, changes: readonly object[]) {
     .spyOn(stacks, 'planStack')
     .mockResolvedValue({ existing: description, changes, partlyCreated: [] } as never);
   const said: string[] = [];
-  const deployment = createStackDeployment(
-    { ...session, say: (line) => void said.push(line) },
-    { description },
-  );
+  const deployment = createStackDeployment(admitStep({ ...session, say: (line) => void said.push(line) }), {
+    description,
+  });
   return { pending: (await deployment.recheck({ intent: 'upgrade', moves: [] } as never)).pending, said };
 }
 

@@ -1,14 +1,14 @@
 import { cautionLine } from '../../messages/plan-lines.js';
-import type { ClusterSession } from '../session/cluster-session.js';
 import { warnOfMissingDenial } from '../stack/role-denial.js';
 import type { PlannedChange } from '../terraform/messages.js';
+import type { AccountSession } from '../session/cluster-session.js';
 
 /**
  * Describes what Terraform would still change after a run. A stack that an older Moult has applied for the run lacks a denial in the nodes'
  * role. That was no part of the run, so it is only a warning, and the result is null if nothing else is pending.
  */
 export async function listPending(
-  session: ClusterSession,
+  session: AccountSession,
   {
     changes,
     partlyCreated,

@@ -8,6 +8,7 @@ import { description, instances } from '../../testing/test-session.js';
 import { requireProvisioning } from '../release/desired-deployment.js';
 import { secretsOf } from '../session/cluster-session.js';
 import { previewStack } from './preview-stack.js';
+import { admitStep } from '../../testing/run-commands.js';
 
 const fakes = vi.hoisted(() => ({ observeStack: vi.fn(), stackTarget: vi.fn() }));
 vi.mock('./stack-target.js', () => fakes);
@@ -22,7 +23,7 @@ test.each([
   };
   fakes.observeStack.mockResolvedValue(seen);
   const { session } = fakeTerraform(recordedSession().session);
-  await previewStack(session, description);
+  await previewStack(admitStep(session), description);
   expect(fakes.stackTarget.mock.lastCall?.[1]).toMatchObject({ observed: isReused ? seen : null });
 });
 
@@ -49,7 +50,7 @@ test.each([
   await (lost === 'all' ? secrets.deleteAll() : secrets.delete([lost]));
   const before = new Map(parameters);
 
-  const failure = await previewStack(session, description).then(() => null, toFailure);
+  const failure = await previewStack(admitStep(session), description).then(() => null, toFailure);
   expect(failure?.reasons).toEqual(['secret-missing']);
   expect(failure?.message).toContain(remedy);
   expect(parameters).toEqual(before);

@@ -6,7 +6,12 @@ import { isWaitedFor } from '../../rollout/observe-until-healthy.js';
 import { planStack } from './apply-stack.js';
 import { sayCredentialsEnd } from './credentials-end.js';
 import { findGrowths, type Growth } from './grow-file-systems.js';
-import { type ClusterSession, secretsOf } from '../session/cluster-session.js';
+import {
+  secretsOf,
+  type CommandSession,
+  type AccountSession,
+  type ClusterSession,
+} from '../session/cluster-session.js';
 import { omitNewNodes } from '../session/resize-state.js';
 import { changeLines } from '../stack/change-lines.js';
 import { isLockedOut } from '../stack/choose-spec.js';
@@ -21,7 +26,7 @@ import { sayStackChanges } from '../../messages/say-details.js';
 
 /** Prints Terraform's plan. `running` is null if the cluster has no instances, so that the plan is one of a creation. */
 export async function previewStack(
-  session: ClusterSession,
+  session: CommandSession,
   running: ClusterDescription | null,
   request: StackRequest = {},
 ): Promise<Preview> {
@@ -80,7 +85,7 @@ export async function previewStack(
   };
 }
 
-async function describeCreation({ clients }: ClusterSession, nodes: number, image: string): Promise<string> {
+async function describeCreation({ clients }: AccountSession, nodes: number, image: string): Promise<string> {
   const system = await readSystem(clients.ec2Reads, image);
   return `${String(nodes)} nodes would be created in parallel${system === null ? '' : `, on ${system}`}`;
 }
@@ -102,7 +107,7 @@ async function previewGrowths(
  * @throws {CommandFailed} (4) if a lost secret keeps the members from being queried.
  */
 async function reviewObservation(
-  session: ClusterSession,
+  session: AccountSession,
   running: ClusterDescription,
   seen: Observation | null,
 ): Promise<Observation | null> {

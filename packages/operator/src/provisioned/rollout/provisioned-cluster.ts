@@ -9,6 +9,7 @@ import type {
   ManagedCluster,
   RolloutRequest,
   Target,
+  AdmittedCluster,
 } from '../../rollout/managed-cluster.js';
 import { rollBackCluster } from '../../rollout/rollback.js';
 import { isOngoing, type Situation, situationOf } from '../../rollout/situation.js';
@@ -26,6 +27,7 @@ import {
   stateLocation,
   secretsOf,
   runnerOf,
+  type CommandSession,
 } from '../session/cluster-session.js';
 import { chooseSpec, isLockedOut } from '../stack/choose-spec.js';
 import { restoreSecrets } from '../stack/ensure-secrets.js';
@@ -36,7 +38,7 @@ import { chooseRollbackSession, sessionOfRun } from './rollback-session.js';
 import { rollbackImage, type RunOrigin } from './run-origin.js';
 import { createStackDeployment, stackTarget } from './stack-target.js';
 import type { AccountCheck } from '../preflight/account-findings.js';
-import { assignCommand, type CommandSession } from '../session/admit-session.js';
+import { assignCommand } from '../session/admit-session.js';
 import type { StackRequest } from '../stack/stack-request.js';
 import { adviseWhileBlocked } from './blocked-repair.js';
 import { stackFinalizer } from './stack-finalizer.js';
@@ -62,6 +64,8 @@ export interface ProvisionedOptions {
   readonly origin?: RunOrigin | undefined;
   readonly request?: StackRequest | undefined;
 }
+
+type ClusterFacts = Pick<ProvisionedCluster, 'last' | 'situation' | 'stack'>;
 
 /** The stack as this command last read or applied it. */
 interface KnownStack {
@@ -89,69 +93,78 @@ export async function readProvisioned(
 
 function buildCluster(
   session: ClusterSession,
-  facts: Pick<ProvisionedCluster, 'last' | 'situation' | 'stack'>,
+  facts: ClusterFacts,
   options: ProvisionedOptions,
 ): ProvisionedCluster {
   const { release, config, hints } = session;
   const { last, situation, stack } = facts;
   const { bucket, key } = stateLocation(session);
-  const previousImage = stack === null ? undefined : rollbackImage(last, release.name, stack);
-  // The stack is kept in a mutable holder, because a rollback first resumes the stopped run, which may apply Terraform to open SSH.
-  const known = { stack };
-  const cluster: ProvisionedCluster = {
+  return {
+    ...facts,
     runner: runnerOf(session),
     records: recordsOf(session),
-    last,
-    situation,
-    stack,
     context: {
       release: release.name,
       previous: release.previous?.name,
-      hasRollbackImage: previousImage !== undefined,
+      hasRollbackImage: stack !== null && rollbackImage(last, release.name, stack) !== undefined,
       environment: clusterLabel(config),
       state: `s3://${bucket}/${key}`,
       hints,
     },
-    forCommand: (command) => {
-      const assigned = assignRollout(session, command, options.request);
-      return { ...buildCluster(assigned, facts, options), scope: assigned.operations };
+    forCommand: (command) => addSteps(assignRollout(session, command, options.request), facts, options),
+    describe: async () => {
+      await sayUnencryptedSnapshots(session.folder, session.say);
+      return addRejectedLogins(session, stack, await describeCluster(session, stack, situation));
     },
+    finalizer: () => Promise.resolve(stack === null ? null : stackFinalizer(session, stack)),
+  };
+}
+
+function addSteps(
+  session: CommandSession,
+  facts: ClusterFacts,
+  options: ProvisionedOptions,
+): AdmittedCluster {
+  const { last, situation, stack } = facts;
+  // The stack is kept in a mutable holder, because a rollback first resumes the stopped run, which may apply Terraform to open SSH.
+  const known = { stack };
+  const cluster: AdmittedCluster = {
+    ...buildCluster(session, facts, options),
     ...rolloutSteps(session, known, options),
+    scope: session.operations,
     preview: () => previewStack(session, hasInstances(situation) ? stack : null, options.request),
     previous: async () => {
-      const image = options.rollbackTo === 'previous-release' ? undefined : previousImage;
+      const image =
+        options.rollbackTo === 'previous-release'
+          ? undefined
+          : rollbackImage(last, session.release.name, required(stack));
       const { back, origin } = await chooseRollbackSession(session, required(stack), image);
       return { ...cluster, ...rolloutSteps(back, known, { ...options, origin }) };
     },
     // Automatic rollback is off during a secret rotation: the release does not change, so a rollback would undo the previous upgrade
     // instead.
     rollBack:
-      session.operations?.request.command === 'rotate'
+      session.operations.request.command === 'rotate'
         ? undefined
         : async () => session.rollBack?.(session) ?? rollBackCluster(await readProvisioned(session)),
     resume: (record) => resume(session, { record, known }, options),
-    describe: async () => {
-      await sayUnencryptedSnapshots(session.folder, session.say);
-      return addRejectedLogins(session, stack, await describeCluster(session, stack, situation));
-    },
     completeLastRun: async () => {
       const { plan } = last.progress;
       if (stack !== null && plan !== null) await settleRolledBackLogins(session, stack, plan);
     },
-    finalizer: () => Promise.resolve(stack === null ? null : stackFinalizer(session, stack)),
   };
   return cluster;
 }
 
 /** Safety rule: the command keeps what its caller knows about its target, so that it resumes no operation with another one. */
 function assignRollout(
-  session: ClusterSession,
+  session: ClusterSession | CommandSession,
   command: OperationCommand,
   { resize }: StackRequest = {},
 ): CommandSession {
   if (command === 'upgrade' && resize !== undefined)
     return assignCommand(session, 'resize', { nodes: resize.to });
-  const own = session.operations?.request;
+  const own = 'operations' in session ? session.operations.request : undefined;
   const hasOtherDefinition = own?.command === command && own.hasOtherDefinition === true;
   return assignCommand(session, command, { hasOtherDefinition });
 }
@@ -189,10 +202,10 @@ export function accountCheckOf(
 }
 
 function rolloutSteps(
-  session: ClusterSession,
+  session: CommandSession,
   known: KnownStack,
   options: ProvisionedOptions,
-): Pick<ManagedCluster, 'check' | 'prepare'> {
+): Pick<AdmittedCluster, 'check' | 'prepare'> {
   return {
     check: (rollout) => check(session, required(known.stack), rollout, options.request),
     prepare: async () =>
@@ -201,7 +214,7 @@ function rolloutSteps(
 }
 
 async function check(
-  session: ClusterSession,
+  session: CommandSession,
   before: ClusterDescription,
   { intent }: RolloutRequest,
   request: StackRequest = {},
@@ -222,7 +235,7 @@ async function check(
 }
 
 async function resume(
-  commandSession: ClusterSession,
+  commandSession: CommandSession,
   { record, known }: { readonly record: RunRecord; readonly known: KnownStack },
   { onCreated, request }: ProvisionedOptions,
 ): Promise<Deployment> {

@@ -1,13 +1,13 @@
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { Ports } from '@moult/rolling-upgrade';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
-import type { ClusterSession } from '../session/cluster-session.js';
+import type { CommandSession, AccountSession } from '../session/cluster-session.js';
 import { applyStack } from './apply-stack.js';
 import { countDnsNodes, readPublishedStack } from './published-nodes.js';
 import { updateOutputs } from './update-outputs.js';
 
 /** Wraps the ports of a resize, so that the SSM parameters follow its journal: before a member changes, and before an instance is terminated. */
-export function publishMembers(session: ClusterSession, stack: ClusterDescription, ports: Ports): Ports {
+export function publishMembers(session: AccountSession, stack: ClusterDescription, ports: Ports): Ports {
   if (stack.resize === undefined) return ports;
   const { machines, changeMember } = ports;
   let published: number | undefined;
@@ -31,7 +31,7 @@ export function publishMembers(session: ClusterSession, stack: ClusterDescriptio
  * beside the engine. A failure is a warning, so that the reason for the stop is still printed.
  */
 export async function publishStoppedResize(
-  session: ClusterSession,
+  session: CommandSession,
   stack: ClusterDescription,
 ): Promise<void> {
   const { resize, names } = stack;

@@ -3,11 +3,11 @@ import { hasLeader, hasPassed } from '@moult/rolling-upgrade/internal';
 import type { ServiceDefinition } from '@moult/service';
 import { observeCurrentRun, type ObservedRun } from '../../state/current-run.js';
 import { emptyObservation } from '../../rollout/members.js';
-import { type ClusterSession, recordsOf } from '../session/cluster-session.js';
+import { recordsOf, type AccountSession } from '../session/cluster-session.js';
 
 /** Reads the stack with the nodes that clients should use now. */
 export async function readPublishedStack(
-  session: ClusterSession,
+  session: AccountSession,
   stack: ClusterDescription,
 ): Promise<ClusterDescription> {
   if (stack.resize === undefined) return stack;

@@ -3,9 +3,9 @@ import type { Diagnosis, Observation } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { adviseGrowth, describeCauses } from '../../rollout/diagnosis/remedies.js';
 import type { RolloutRequest } from '../../rollout/managed-cluster.js';
-import type { ClusterSession } from '../session/cluster-session.js';
 import { addInitialSize } from './lost-replicas.js';
 import { diagnoseStack, repairAdvice } from './repair-advice.js';
+import type { ClusterSession } from '../session/cluster-session.js';
 
 /**
  * Refuses a rollout that would give a member a new machine in vain: if its data is damaged, or a command cures its problem. That would also

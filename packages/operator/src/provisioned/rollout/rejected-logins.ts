@@ -4,7 +4,7 @@ import { CommandFailed, type LoginUse } from '@moult/service';
 import { observeCurrentRun } from '../../state/current-run.js';
 import type { Described, RepairAdvice } from '../../rollout/managed-cluster.js';
 import type { ClusterSummary } from './summary.js';
-import { type ClusterSession, recordsOf } from '../session/cluster-session.js';
+import { recordsOf, type AccountSession, type ClusterSession } from '../session/cluster-session.js';
 import { findRejectedLogins, type TestedLogin } from './test-logins.js';
 
 /** The uses without which a stopped member does not become healthy again. */
@@ -117,6 +117,6 @@ function describeLogin({ user, parameter, neededFor }: TestedLogin): string {
   return `The members reject the login of ${user}, which is stored in the SSM parameter ${parameter}.${consequence}`;
 }
 
-function formatReset({ hints }: ClusterSession): string {
+function formatReset({ hints }: AccountSession): string {
   return hints.other('renew-certificates', '--reset-logins');
 }

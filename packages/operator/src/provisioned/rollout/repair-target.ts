@@ -7,7 +7,7 @@ import type { ObservedRun } from '../../state/current-run.js';
 import type { Target } from '../../rollout/managed-cluster.js';
 import { nodesOf } from '../engine/release-of.js';
 import { chooseImage, type ChosenImage } from '../session/choose-image.js';
-import { clusterId, type ClusterSession } from '../session/cluster-session.js';
+import { clusterId, type CommandSession, type AccountSession } from '../session/cluster-session.js';
 import { applyStack } from './apply-stack.js';
 import { repairImage, type RunningImage } from './repair-image.js';
 import { sessionOfPrevious } from './rollback-session.js';
@@ -25,7 +25,7 @@ interface Repair {
  * launch template.
  */
 export async function repairTarget(
-  commandSession: ClusterSession,
+  commandSession: CommandSession,
   stack: ClusterDescription,
   { only, last, observed }: Repair,
 ): Promise<Target> {
@@ -42,7 +42,7 @@ export async function repairTarget(
 
 /** The release, image and launch template of a repair. */
 interface RepairDeployment {
-  readonly session: ClusterSession;
+  readonly session: CommandSession;
   readonly description: ClusterDescription;
   readonly image: ChosenImage;
   /** The image that the nodes ran. It differs from `image` if it is no longer usable. */
@@ -51,7 +51,7 @@ interface RepairDeployment {
 
 /** Chooses the deployment that can read the data of the nodes in `keeping`. */
 export async function chooseRepairDeployment(
-  commandSession: ClusterSession,
+  commandSession: CommandSession,
   stack: ClusterDescription,
   only: Selection,
   keeping: readonly string[],
@@ -83,7 +83,7 @@ export async function chooseRepairDeployment(
 
 /** Applies Terraform again without changing the release or the image, to allow SSH from this machine or to replace a missing volume. */
 export async function reapplyStack(
-  commandSession: ClusterSession,
+  commandSession: CommandSession,
   stack: ClusterDescription,
   only: Selection,
 ): Promise<ClusterDescription> {
@@ -93,7 +93,7 @@ export async function reapplyStack(
 
 /** Lets Terraform create blank volumes in place of those that these nodes have lost. */
 export async function recreateVolumes(
-  session: ClusterSession,
+  session: CommandSession,
   stack: ClusterDescription,
   nodes: readonly string[],
 ): Promise<void> {
@@ -101,7 +101,7 @@ export async function recreateVolumes(
 }
 
 async function listRunningImages(
-  session: ClusterSession,
+  session: AccountSession,
   stack: ClusterDescription,
 ): Promise<readonly RunningImage[]> {
   const instances = await listClusterInstances(session.clients.ec2Reads, clusterId(session));
@@ -112,7 +112,7 @@ async function listRunningImages(
 }
 
 /** Returns the session for the release that a repair needs. It must be the command's own release or the previous one. */
-function sessionOf(session: ClusterSession, release: string, { nodes, rebuild }: Selection): ClusterSession {
+function sessionOf(session: CommandSession, release: string, { nodes, rebuild }: Selection): CommandSession {
   const { name, previous } = session.release;
   if (name === release) return session;
   if (previous?.name === release) return sessionOfPrevious(session, previous);
@@ -125,7 +125,7 @@ function sessionOf(session: ClusterSession, release: string, { nodes, rebuild }:
  * than the data.
  */
 async function findUsableImage(
-  { clients, release, hints, say }: ClusterSession,
+  { clients, release, hints, say }: AccountSession,
   id: string,
 ): Promise<ChosenImage> {
   return chooseImage(clients.ec2Reads, release, id, hints).catch(async (error: unknown) => {

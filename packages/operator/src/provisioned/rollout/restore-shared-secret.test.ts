@@ -7,6 +7,7 @@ import { finishCreation } from './finish-creation.js';
 import { restoreSharedSecret } from './restore-shared-secret.js';
 import { checkUpgrade } from '../../testing/check-upgrade.js';
 import { recordsOf } from '../session/cluster-session.js';
+import { admitStep } from '../../testing/run-commands.js';
 
 const name = '/moult/prod/consul/gossip-key';
 
@@ -49,7 +50,7 @@ const secretUnavailable = { kind: 'not-told', because: 'servers have 2 keys' } a
 // Safety rule: with a new key, the running servers would reject the next instance.
 test('a lost gossip key is restored from the servers', async () => {
   const { session, stored, said } = standing(null, instances, told);
-  await restoreSharedSecret(session, description);
+  await restoreSharedSecret(admitStep(session), description);
   expect([...stored]).toEqual([[name, 'b2xk']]);
   expect(said.join()).toContain(`${name} was missing`);
   expect(said.join()).not.toContain('b2xk');
@@ -57,7 +58,7 @@ test('a lost gossip key is restored from the servers', async () => {
 
 test('if no server reports the key, nothing is changed, and the command to store it is printed', async () => {
   const { session, stored } = standing(null, instances, secretUnavailable);
-  await expect(restoreSharedSecret(session, description)).rejects.toMatchObject({
+  await expect(restoreSharedSecret(admitStep(session), description)).rejects.toMatchObject({
     exitCode: 4,
     message: expect.stringContaining(
       'it cannot be read from the running machines that use it (servers have 2 keys)',
@@ -70,7 +71,7 @@ test('if no server reports the key, nothing is changed, and the command to store
 // Safety rule: servers keep their key with their data, so they would reject a key that was generated later.
 test('a stored gossip key that servers do not use is replaced by theirs', async () => {
   const { session, stored, said } = standing('bmV3', instances, told);
-  await restoreSharedSecret(session, description);
+  await restoreSharedSecret(admitStep(session), description);
   expect([...stored]).toEqual([[name, 'b2xk']]);
   expect(said).toEqual([expect.stringContaining(`${name} was not the one that members use`)]);
   expect(said.join()).not.toMatch(/b2xk|bmV3/);
@@ -82,7 +83,7 @@ test('a key that was generated for a cluster without instances is compared when 
   const say = (line: string) => {
     throw new Error(line);
   };
-  await expect(finishCreation({ ...session, say }, description)).rejects.toThrow('was restored');
+  await expect(finishCreation(admitStep({ ...session, say }), description)).rejects.toThrow('was restored');
   expect([...stored]).toEqual([[name, 'b2xk']]);
 });
 
@@ -93,7 +94,7 @@ test('nothing is stored if servers use the key or do not report it, or if no ins
     [null, [], told],
   ] as const) {
     const { session, stored, said } = standing(key, machines, answer);
-    await restoreSharedSecret(session, description);
+    await restoreSharedSecret(admitStep(session), description);
     expect([...stored.values()]).toEqual(key === null ? [] : [key]);
     expect(said).toEqual([]);
   }
@@ -104,7 +105,7 @@ test('nothing is stored if servers use the key or do not report it, or if no ins
 test('during a rotation, no stored key is replaced', async () => {
   const { session, stored } = standing('bmV3', instances, told);
   await writeSecretsNote(recordsOf(session), { edition: 0, stage: 'both-keys', writing: { to: 'new-key' } });
-  await restoreSharedSecret(session, description);
+  await restoreSharedSecret(admitStep(session), description);
   expect([...stored.values()]).toEqual(['bmV3']);
 });
 

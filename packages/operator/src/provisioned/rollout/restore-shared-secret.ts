@@ -2,7 +2,13 @@ import { listClusterInstances } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { CommandFailed, type SharedSecret } from '@moult/service';
 import { openObservedCluster } from './open-run.js';
-import { type ClusterSession, clusterId, secretsOf, recordsOf } from '../session/cluster-session.js';
+import {
+  clusterId,
+  secretsOf,
+  recordsOf,
+  type CommandSession,
+  type ClusterSession,
+} from '../session/cluster-session.js';
 import { isSettled, readSecretsNote } from '../../state/secrets-note.js';
 import { withClusterLease } from '../stack/with-cluster-lease.js';
 import { requireProvisioning } from '../release/desired-deployment.js';
@@ -15,7 +21,7 @@ import { formatAwsCommand } from '../../messages/aws-command.js';
  * @throws {CommandFailed} (4) if it is missing and no member returns it.
  */
 export async function restoreSharedSecret(
-  from: ClusterSession,
+  from: CommandSession,
   description: ClusterDescription,
 ): Promise<void> {
   const { sharedSecret } = requireProvisioning(from.release);

@@ -4,15 +4,15 @@ import { CommandFailed } from '@moult/service';
 import type { Config } from '../../account/settings/config.js';
 import { firstRelease } from '../../rollout/next-action.js';
 import type { DesiredDeployment } from '../release/desired-deployment.js';
-import type { ClusterSession } from '../session/cluster-session.js';
+import type { ClusterSession, CommandSession } from '../session/cluster-session.js';
 import type { ReleaseImage, RunOrigin } from './run-origin.js';
 
 /** Returns the session that performs a rollback, and the image to record as the target of any later rollback. */
 export async function chooseRollbackSession(
-  session: ClusterSession,
+  session: CommandSession,
   current: ClusterDescription,
   image: ReleaseImage | undefined,
-): Promise<{ readonly back: ClusterSession; readonly origin: RunOrigin }> {
+): Promise<{ readonly back: CommandSession; readonly origin: RunOrigin }> {
   const { name, previous } = session.release;
   if (image?.release === name) {
     const back = await pinSessionToImage(sessionOfPrevious(session, session.release), current, image);
@@ -37,10 +37,10 @@ export async function chooseRollbackSession(
 
 /** Returns the session configured to roll out exactly this image; null if the image is no longer usable. */
 async function pinSessionToImage(
-  session: ClusterSession,
+  session: CommandSession,
   current: ClusterDescription,
   { imageId }: ReleaseImage,
-): Promise<ClusterSession | null> {
+): Promise<CommandSession | null> {
   const { clients, release, config, hints } = session;
   const newest = await findImage(clients.ec2Reads, release.image);
   if (newest.kind === 'found' && newest.image.id === imageId)
@@ -52,7 +52,10 @@ async function pinSessionToImage(
 }
 
 /** The session for the release that a run goes to: the command's own, or in a rollback the previous one. */
-export function sessionOfRun(session: ClusterSession, { intent, release }: RunRecord): ClusterSession {
+export function sessionOfRun<Session extends ClusterSession>(
+  session: Session,
+  { intent, release }: RunRecord,
+): Session {
   const { name, previous } = session.release;
   // The release name alone does not identify a rollback, because two definitions have the same name if they differ only in settings that
   // keep the instances.
@@ -62,7 +65,10 @@ export function sessionOfRun(session: ClusterSession, { intent, release }: RunRe
 }
 
 /** Returns the session for the release that a rollback goes to. It ignores `--image-id`, which names the image being rolled back from. */
-export function sessionOfPrevious(session: ClusterSession, previous: DesiredDeployment): ClusterSession {
+export function sessionOfPrevious<Session extends ClusterSession>(
+  session: Session,
+  previous: DesiredDeployment,
+): Session {
   if (previous.config !== undefined) return { ...session, release: previous, config: previous.config };
   const config: { -readonly [Key in keyof Config]: Config[Key] } = { ...session.config };
   delete config.imageId;

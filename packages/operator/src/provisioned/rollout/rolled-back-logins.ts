@@ -3,7 +3,7 @@ import { errorMessage, type Plan } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, poll } from '@moult/service';
 import { RestoredLogins } from '../logins/restored-logins.js';
 import { accessContext } from '../session/cluster-secrets.js';
-import { type ClusterSession, secretsOf } from '../session/cluster-session.js';
+import { secretsOf, type ClusterSession } from '../session/cluster-session.js';
 import { openObservedCluster } from './open-run.js';
 
 /** The members were healthy a moment ago, so this only has to outlast a failover (ms). */

@@ -5,7 +5,6 @@ import type { Ports } from '@moult/rolling-upgrade';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
 import { loadReport } from '../../rollout/report/load-report.js';
-import { assignCluster } from '../../rollout/admit-action.js';
 import type { Target } from '../../rollout/managed-cluster.js';
 import { startRun } from '../../rollout/run-rollout.js';
 import { recordedSession } from '../../testing/recorded-session.js';
@@ -13,6 +12,7 @@ import { description } from '../../testing/test-session.js';
 import { toExitCode } from '../../testing/to-exit-code.js';
 import { readProvisioned } from './provisioned-cluster.js';
 import { createStackDeployment } from './stack-target.js';
+import { admitStep } from '../../testing/run-commands.js';
 
 /** Upgrades simulated nodes with the report of a provisioned cluster, whose own account shows no nodes. */
 async function upgrade(changePorts: (ports: Ports) => Ports, terraform: 'now' | 'earlier' = 'now') {
@@ -37,7 +37,7 @@ async function upgrade(changePorts: (ports: Ports) => Ports, terraform: 'now' | 
     advise: () => Promise.resolve({ sentences: [], next: undefined }),
     origin: () => Promise.resolve({ from: { release: 'infra-v0', imageId: 'ami-1' } }),
     deployment: {
-      ...createStackDeployment(session, {
+      ...createStackDeployment(admitStep(session), {
         description,
         ...(terraform === 'now'
           ? { before: { ...description, release: 'infra-v0', imageId: 'ami-1' }, changes }
@@ -51,7 +51,7 @@ async function upgrade(changePorts: (ports: Ports) => Ports, terraform: 'now' | 
   const cluster = await readProvisioned(session);
   const code = await toExitCode(
     session,
-    startRun(assignCluster(cluster, 'upgrade'), { target, planned, last: cluster.last }),
+    startRun(cluster.forCommand('upgrade'), { target, planned, last: cluster.last }),
   );
   return { code, said, reports: join(session.folder, 'reports') };
 }

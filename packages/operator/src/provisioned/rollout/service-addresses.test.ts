@@ -3,7 +3,6 @@ import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { nothingYet } from '@moult/rolling-upgrade/internal';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
-import { assignCluster } from '../../rollout/admit-action.js';
 import { resumeRun } from '../../rollout/run-rollout.js';
 import type { AwsAnswers } from '../../testing/aws-clients.js';
 import { fakeTerraform } from '../../testing/fake-terraform.js';
@@ -12,6 +11,7 @@ import { description } from '../../testing/test-session.js';
 import { chooseSpec } from '../stack/choose-spec.js';
 import { applyStack } from './apply-stack.js';
 import { readProvisioned } from './provisioned-cluster.js';
+import { admitStep } from '../../testing/run-commands.js';
 
 const subnets = description.nodes.map(({ subnetId }) => subnetId);
 
@@ -57,7 +57,9 @@ async function createWithKeptVolume(tags: Readonly<Record<string, string>>) {
   // A fake state lock stops the command once the configuration is written, because the fake Terraform cannot create a state.
   const { session, specs } = fakeTerraform(account.session, { lockId: 'lock-1' });
   const config = { ...session.config, subnets, publicAddresses: 'yes' } as const;
-  const error: unknown = await applyStack({ ...session, config }).catch((reason: unknown) => reason);
+  const error: unknown = await applyStack(admitStep({ ...session, config })).catch(
+    (reason: unknown) => reason,
+  );
   return { error, specs, writes };
 }
 
@@ -100,7 +102,7 @@ function withAddressInUse() {
 const addressInUse = { exitCode: 4, message: expect.stringContaining('eni-foreign') as string };
 
 test('applying a stack fails if a foreign interface has a service address', async () => {
-  await expect(applyStack(withAddressInUse().session)).rejects.toMatchObject(addressInUse);
+  await expect(applyStack(admitStep(withAddressInUse().session))).rejects.toMatchObject(addressInUse);
 });
 
 test('a run is not resumed if a foreign interface has a service address', async () => {
@@ -115,7 +117,7 @@ test('a run is not resumed if a foreign interface has a service address', async 
   const plan = await new Scenario({ seed: 1, nodes: 3 }).mustPlan('upgrade', '2');
   const last = { pointer: { record, etag: 'x' }, entries: [], progress: { ...nothingYet, plan } };
   await expect(
-    resumeRun({ ...assignCluster(await readProvisioned(session), 'resume'), last }, record),
+    resumeRun({ ...(await readProvisioned(session)).forCommand('resume'), last }, record),
   ).rejects.toMatchObject(addressInUse);
 });
 

@@ -4,7 +4,11 @@ import type { Finalizer } from '../../rollout/managed-cluster.js';
 import { observeUntilHealthy } from '../../rollout/observe-until-healthy.js';
 import { nodesOf } from '../engine/release-of.js';
 import { chooseImage } from '../session/choose-image.js';
-import { type ClusterSession, readCurrentStackState } from '../session/cluster-session.js';
+import {
+  readCurrentStackState,
+  type AccountSession,
+  type ClusterSession,
+} from '../session/cluster-session.js';
 import { openObservedCluster } from './open-run.js';
 
 /** The finalizer of a provisioned cluster. Null if its service needs none. */
@@ -32,7 +36,7 @@ export function stackFinalizer(session: ClusterSession, description: ClusterDesc
  * Returns the service version in the stack's image. It reads Terraform's state again, because a rollback applies Terraform before its run
  * begins.
  */
-async function readDeployedVersion(session: ClusterSession, known: ClusterDescription): Promise<string> {
+async function readDeployedVersion(session: AccountSession, known: ClusterDescription): Promise<string> {
   const { clients, release, hints } = session;
   const stack = (await readCurrentStackState(session))?.description ?? known;
   if (stack.release !== release.name) {

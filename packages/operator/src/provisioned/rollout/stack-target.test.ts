@@ -4,6 +4,7 @@ import { account, testSession, description } from '../../testing/test-session.js
 import { planRollout } from '../../rollout/plan-rollout.js';
 import { readProvisioned } from './provisioned-cluster.js';
 import { stackTarget } from './stack-target.js';
+import { admitStep } from '../../testing/run-commands.js';
 
 const minute = 60_000;
 const { image } = releaseSchema.parse({
@@ -24,7 +25,7 @@ async function cautions(expiration: () => Date): Promise<readonly string[]> {
     Tags: [{ Key: 'moult:initialised', Value: 'yes' }],
   }));
   const { session } = testSession(account({ DescribeVolumesCommand: { Volumes } }, expiration));
-  const target = stackTarget(session, {
+  const target = stackTarget(admitStep(session), {
     description,
     image: { image, serviceVersion: '1.8.7' },
     strategy: 'swap',

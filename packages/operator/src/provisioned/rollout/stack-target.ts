@@ -13,7 +13,13 @@ import { growFileSystems } from './grow-file-systems.js';
 import type { ClusterSummary } from './summary.js';
 import { nodesOf, releaseOf } from '../engine/release-of.js';
 import type { ChosenImage } from '../session/choose-image.js';
-import { clusterId, type ClusterSession, isProductionSession } from '../session/cluster-session.js';
+import {
+  clusterId,
+  isProductionSession,
+  type CommandSession,
+  type AccountSession,
+  type ClusterSession,
+} from '../session/cluster-session.js';
 import type { PlannedChange } from '../terraform/messages.js';
 import { readToolVersions } from '../terraform/tool-versions.js';
 import { adviseRefusal } from './advise-refusal.js';
@@ -65,7 +71,7 @@ interface TargetStack extends RunStack {
 }
 
 /** The rollout target of a provisioned cluster. */
-export function stackTarget(session: ClusterSession, stack: TargetStack): Target {
+export function stackTarget(session: CommandSession, stack: TargetStack): Target {
   const { clients, config, release, hints } = session;
   const { description, image, strategy, request: { resize } = {} } = stack;
   const instances = (): ReturnType<typeof listClusterInstances> =>
@@ -129,7 +135,7 @@ export function stackTarget(session: ClusterSession, stack: TargetStack): Target
 }
 
 /** A repair keeps the image that its nodes ran, even if no other member has reached that version. */
-function refuseUnsafeChange(session: ClusterSession, { origin }: TargetStack, planned: PlannedRollout): void {
+function refuseUnsafeChange(session: AccountSession, { origin }: TargetStack, planned: PlannedRollout): void {
   if (isProductionSession(session) && origin?.keepsImage !== true)
     refuseDamagingUpgrade(session.release.service, planned);
 }
@@ -155,7 +161,7 @@ function listPlannedNodes({ description: { nodes }, spec }: TargetStack): Cluste
 }
 
 /** Executes, verifies and reports runs on the nodes of a provisioned cluster. */
-export function createStackDeployment(session: ClusterSession, stack: RunStack): Deployment {
+export function createStackDeployment(session: CommandSession, stack: RunStack): Deployment {
   const { clients, cloud, config, folder, release, hints } = session;
   const { before, changes = [], request } = stack;
   let { description } = stack;

@@ -9,13 +9,13 @@ import { fakeTerraform } from '../../testing/fake-terraform.js';
 import { clusterTags, recordedSession, stateKey } from '../../testing/recorded-session.js';
 import { instances } from '../../testing/test-session.js';
 import { applyStack } from './apply-stack.js';
-import { destroy } from '../../commands/destroy/destroy.js';
+import { destroy, admitStep } from '../../testing/run-commands.js';
 
 const changes = [{ type: 'aws_ebs_volume', action: 'replace' }] as const;
 
 test('a plan that replaces a data volume of an existing cluster is not applied', async () => {
   const { session, commands } = fakeTerraform(recordedSession().session, { changes });
-  await expect(applyStack(session)).rejects.toMatchObject({ exitCode: 4 });
+  await expect(applyStack(admitStep(session))).rejects.toMatchObject({ exitCode: 4 });
   expect(commands()).toEqual(['init', 'plan']);
 });
 
@@ -24,7 +24,7 @@ test('a plan that replaces a data volume kept from a destroyed cluster is not ap
   const account = recordedSession({ DescribeVolumesCommand: { Volumes: [{ VolumeId: 'vol-1', Tags }] } });
   account.store.objects.delete(stateKey);
   const { session, commands } = fakeTerraform(account.session, { changes });
-  await expect(applyStack(session)).rejects.toMatchObject({ exitCode: 4 });
+  await expect(applyStack(admitStep(session))).rejects.toMatchObject({ exitCode: 4 });
   expect(commands()).toEqual(['init', 'plan']);
 });
 
@@ -32,7 +32,7 @@ test('a plan that only replaces a route is applied', async () => {
   const { session, commands } = fakeTerraform(recordedSession().session, {
     changes: [{ type: 'aws_route', action: 'replace' }],
   });
-  await applyStack(session);
+  await applyStack(admitStep(session));
   expect(commands()).toEqual(['init', 'plan', 'apply']);
 });
 
@@ -58,7 +58,7 @@ async function withRunningTerraform() {
 
 test('no stack is applied while the Terraform process of another run is alive', async () => {
   const { session, commands, writes } = await withRunningTerraform();
-  await expect(applyStack(session)).rejects.toMatchObject({ exitCode: 3 });
+  await expect(applyStack(admitStep(session))).rejects.toMatchObject({ exitCode: 3 });
   expect([commands(), writes]).toEqual([[], []]);
 });
 

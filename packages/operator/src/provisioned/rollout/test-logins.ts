@@ -6,7 +6,7 @@ import { nodesOf } from '../engine/release-of.js';
 import { openObservedCluster } from './open-run.js';
 import { assignCommand } from '../session/admit-session.js';
 import { accessContext } from '../session/cluster-secrets.js';
-import { type ClusterSession, secretsOf } from '../session/cluster-session.js';
+import { secretsOf, type ClusterSession } from '../session/cluster-session.js';
 import { omitNewNodes } from '../session/resize-state.js';
 
 /** The members' verdict on a stored login. */

@@ -9,12 +9,11 @@ import {
   readCurrentStackState,
   recordsOf,
   secretsOf,
+  type CommandSession,
+  type AccountSession,
 } from './cluster-session.js';
 import { isRotatingPasswords } from './next-passwords.js';
 import { isResizing } from './resize-state.js';
-
-/** A session that belongs to one command. */
-export type CommandSession = ClusterSession & { readonly operations: OperationScope };
 
 /** The facts about a command that only its caller knows. */
 type CommandFacts = Pick<OperationRequest, 'hasOtherDefinition' | 'nodes'>;
@@ -34,13 +33,10 @@ export async function admitSession(
 }
 
 /** Tells a command that it works on a cluster which a restore has yet to load. One that another command has called says nothing. */
-export function sayEmptyCluster(
-  { operations, say, hints }: ClusterSession,
-  unfinished: readonly Operation[],
-): void {
+export function sayEmptyCluster(session: ClusterSession, unfinished: readonly Operation[]): void {
   const restore = unfinished.find((one) => one.kind === 'restore' && one.entry.stage === 'create');
-  if (restore !== undefined && operations === undefined)
-    say(`${describeOperation(restore)} To resume: ${hints.other('restore')}`);
+  if (restore !== undefined && !('operations' in session))
+    session.say(`${describeOperation(restore)} To resume: ${session.hints.other('restore')}`);
 }
 
 /** Returns the session of a command, without reading anything. The command is checked when it takes the lease. */
@@ -66,12 +62,12 @@ export function assignCommand(
   return { ...session, operations };
 }
 
-async function readResize(session: ClusterSession): Promise<Pick<OperationOf<'resize'>, 'sizes'> | null> {
+async function readResize(session: AccountSession): Promise<Pick<OperationOf<'resize'>, 'sizes'> | null> {
   const state = await readCurrentStackState(session);
   return isResizing(state) ? { sizes: state?.description?.resize ?? null } : null;
 }
 
-async function hasLostInstance(session: ClusterSession): Promise<boolean> {
+async function hasLostInstance(session: AccountSession): Promise<boolean> {
   const [state, instances] = await Promise.all([
     readCurrentStackState(session),
     listClusterInstances(session.clients.ec2Reads, clusterId(session)),

@@ -24,50 +24,62 @@ type Sight =
   | { readonly kind: 'stack'; readonly state: StackState | null }
   | { readonly kind: 'nodes'; readonly seen: Observation };
 
-/** The context of a command: one cluster in one environment and cloud, and the process that works on it. */
-export interface ClusterSession {
+/** One cluster in one environment and cloud: enough to read its records and resources, and to report on them. */
+export interface AccountSession {
   readonly config: Config;
-  /** The `checks` setting of `moult.config.ts` (hooks, alarms, approval and maintenance windows), not yet validated. */
-  readonly checks?: unknown;
-  /** The rollback to run when an alarm fires, instead of the release's default one. It receives the upgrade's session. */
-  readonly rollBack?: (session: ClusterSession) => Promise<void>;
   readonly release: DesiredDeployment;
   /** Both recorded definitions. After an abort, Terraform has applied another one than `release`. */
   readonly recorded?: readonly DesiredDeployment[];
   /** Whether the environment's definition requires a rehearsal, which makes it production. */
   readonly requireRehearsal?: boolean;
-  /** Set if a restore creates the cluster, whose version and size must then fit the backup. */
-  readonly isRestoreTarget?: true;
   readonly cloud: CloudAccess;
   readonly clients: Clients;
   /** The twelve-digit id of the AWS account that the credentials belong to. */
   readonly account?: string;
   readonly stateBucket: string;
   readonly lifetime: Lifetime;
-  /** Resolves the SSH credentials. Lazy, because it queries the SSH agent and EC2. */
-  readonly login: () => Promise<SshAuth>;
-  /** The source address that AWS sees for SSH from this machine or its bastion. Resolved once, on first use. */
-  readonly findSourceAddress: () => Promise<string>;
-  /** SSH sessions shared by the whole command. If omitted, each opened cluster has its own. */
-  readonly sshPools?: SshPools | undefined;
   /** Cache of journal entries. Entries are immutable, so only newer ones are fetched. Omit to read all. */
   readonly entries?: Map<string, readonly Entry[]>;
-  /** Overrides the image in Terraform's launch template for this command only. Unlike `--image-id`, it is not remembered for later commands. */
-  readonly image?: ChosenImage;
-  /** Looks up an instance type in EC2. Omit to skip the lookup. */
-  readonly describeInstanceType?: (name: string) => Promise<InstanceTypeFacts>;
   /** Folder of this environment on this machine: logs, Terraform's working files, snapshots. */
   readonly folder: string;
   /** Prints one line for the operator. */
   readonly say: (line: string) => void;
-  /** Called with every event of a run. */
-  readonly onEvent?: (event: RunEvent) => void;
+  /** Formats commands for "next:" hints. */
+  readonly hints: CommandHints;
   /** The caller of the command. */
   readonly frontend: Frontend;
   /** Called with every observation of the cluster, for reports. */
   readonly onObservation?: (sight: Sight) => void;
-  /** The command that this session was admitted for. It is admitted again whenever it takes the lease. */
-  readonly operations?: OperationScope;
+  readonly now: () => Date;
+}
+
+/** A session that can also reach the cluster's members. */
+export interface MemberSession extends AccountSession {
+  /** Resolves the SSH credentials. Lazy, because it queries the SSH agent and EC2. */
+  readonly login: () => Promise<SshAuth>;
+  /** SSH sessions shared by the whole command. If omitted, each opened cluster has its own. */
+  readonly sshPools?: SshPools | undefined;
+  readonly interrupts: Interrupts;
+  /** The name under which this process holds the lease. It is unique to the process. */
+  readonly holder: string;
+}
+
+/** A session that can also plan changes, with the operator's options for a run. */
+export interface ClusterSession extends MemberSession {
+  /** The `checks` setting of `moult.config.ts` (hooks, alarms, approval and maintenance windows), not yet validated. */
+  readonly checks?: unknown;
+  /** The rollback to run when an alarm fires, instead of the release's default one. It receives the upgrade's session. */
+  readonly rollBack?: (session: ClusterSession) => Promise<void>;
+  /** Set if a restore creates the cluster, whose version and size must then fit the backup. */
+  readonly isRestoreTarget?: true;
+  /** The source address that AWS sees for SSH from this machine or its bastion. Resolved once, on first use. */
+  readonly findSourceAddress: () => Promise<string>;
+  /** Overrides the image in Terraform's launch template for this command only. Unlike `--image-id`, it is not remembered for later commands. */
+  readonly image?: ChosenImage;
+  /** Looks up an instance type in EC2. Omit to skip the lookup. */
+  readonly describeInstanceType?: (name: string) => Promise<InstanceTypeFacts>;
+  /** Called with every event of a run. */
+  readonly onEvent?: (event: RunEvent) => void;
   /** Called with the changes of each Terraform plan once it is applied; an empty list if the plan had none. */
   readonly onApplied?: (changes: readonly PlannedChange[]) => void;
   /** Called with the times of each Terraform process, once it has exited. */
@@ -78,22 +90,19 @@ export interface ClusterSession {
   readonly acceptedLosses?: readonly string[] | undefined;
   /** The names of the data that may be unavailable while a node is stopped. */
   readonly acceptedDowntime?: readonly string[] | undefined;
-  /** False declines the backup before a ready-made release's upgrade that cannot be rolled back. */
-  readonly backup?: false | undefined;
   /** Whether each run ends with a report in `folder`. Default: `off`. */
   readonly report?: 'on' | 'off';
-  readonly interrupts: Interrupts;
-  /** The name under which this process holds the lease. It is unique to the process. */
-  readonly holder: string;
-  /** Formats commands for "next:" hints. */
-  readonly hints: CommandHints;
-  readonly now: () => Date;
+}
+
+/** The session of an admitted command. Only this can take the lease, under which the command is admitted again. */
+export interface CommandSession extends ClusterSession {
+  readonly operations: OperationScope;
 }
 
 /** A session that holds the cluster's lease. */
 export interface LeasedSession {
   /** A session whose AWS clients send no request once the lease is lost. */
-  readonly session: ClusterSession;
+  readonly session: CommandSession;
   readonly signals: TerraformSignals;
   /** Rejects if the lease was lost. Call it before work that does not use the AWS clients, such as SSH. */
   readonly still: () => Promise<void>;
@@ -105,7 +114,7 @@ export function clusterId({ config, release }: Pick<ClusterSession, 'config' | '
 }
 
 /** Whether the cluster is in production. */
-export function isProductionSession({ config, requireRehearsal }: ClusterSession): boolean {
+export function isProductionSession({ config, requireRehearsal }: AccountSession): boolean {
   return isProduction({ environment: config.environment, requireRehearsal });
 }
 
@@ -141,7 +150,7 @@ export function recordsLocation(session: Pick<ClusterSession, 'config' | 'releas
 }
 
 /** The location of the cluster's runs. */
-export function recordsOf(session: ClusterSession): RunRecords {
+export function recordsOf(session: AccountSession): RunRecords {
   return { s3: session.clients.s3, place: recordsLocation(session), entries: session.entries };
 }
 
@@ -155,7 +164,7 @@ export function secretsOf(session: SecretsAccess): SecretStores {
 }
 
 /** Returns the clients and locations for the cluster's EC2 resources, S3 records and SSM secrets. */
-export function storesOf(session: ClusterSession): ClusterStores {
+export function storesOf(session: AccountSession): ClusterStores {
   const ec2 = session.clients.ec2Reads;
   return { id: clusterId(session), ec2, records: recordsOf(session), secrets: secretsOf(session) };
 }

@@ -2,7 +2,7 @@ import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { hasLeader } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { emptyObservation } from '../../rollout/members.js';
-import { type ClusterSession, readCurrentStackState } from './cluster-session.js';
+import { type ClusterSession, readCurrentStackState, type AccountSession } from './cluster-session.js';
 import { findSurplusVolumes, type StackState } from './stack-state.js';
 
 /** Whether a resize has begun and not ended. If its Terraform apply has failed, only the new volumes show it. Pure. */
@@ -30,7 +30,7 @@ export function omitNewNodes(stack: ClusterDescription): ClusterDescription {
  * Refuses to keep the data of a partly resized cluster, because no definition could start it again.
  * @throws {CommandFailed} (4)
  */
-export async function refuseKeepingPartialSize(session: ClusterSession): Promise<void> {
+export async function refuseKeepingPartialSize(session: AccountSession): Promise<void> {
   const state = await readCurrentStackState(session);
   if (!isPartialSize(session, state?.description?.nodes.length)) return;
   const because =

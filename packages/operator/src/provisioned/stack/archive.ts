@@ -1,14 +1,19 @@
 import { randomBytes } from 'node:crypto';
 import { backupKeyFolder, type ReachedService, ClusterSecrets } from '@moult/aws/internal';
 import type { ClusterDescription, ClusterSpec } from '@moult/cluster-stack/internal';
-import { clusterId, type ClusterSession, secretsOf } from '../session/cluster-session.js';
+import {
+  clusterId,
+  type ClusterSession,
+  secretsOf,
+  type AccountSession,
+} from '../session/cluster-session.js';
 
 /** The name of the secret that encrypts the archive for point-in-time recovery. */
 export const archiveKey = 'archive-key';
 
 /** The keys of a cluster's backups, which outlive `destroy --delete-data`. */
 export function openBackupKeys(
-  session: ClusterSession,
+  session: AccountSession,
   environment: string = session.config.environment,
 ): ClusterSecrets {
   const folder = { environment, cluster: backupKeyFolder(clusterId(session).cluster) };
@@ -16,7 +21,7 @@ export function openBackupKeys(
 }
 
 /** Keeps the archive's key with those of the backups, and gives the nodes a copy. Either restores the other. */
-export async function ensureArchiveKey(session: ClusterSession): Promise<void> {
+export async function ensureArchiveKey(session: AccountSession): Promise<void> {
   if (session.release.archive === undefined) return;
   const [{ nodes }, kept] = [secretsOf(session), openBackupKeys(session)];
   const read = async (store: ClusterSecrets): Promise<string> =>

@@ -10,7 +10,12 @@ import { addArchive, listAwsCalls } from './archive.js';
 import { readSecretsNote, userDataOf } from '../../state/secrets-note.js';
 import { chooseImage, type ChosenImage, secondaryBlockCautions } from '../session/choose-image.js';
 import { choosePlacement, type KnownPlacement } from '../session/choose-placement.js';
-import { type ClusterSession, clusterId, recordsOf } from '../session/cluster-session.js';
+import {
+  clusterId,
+  recordsOf,
+  type AccountSession,
+  type ClusterSession,
+} from '../session/cluster-session.js';
 import { type InstanceTypeRequest, chooseZonesForType } from '../session/instance-type.js';
 import { findOperatorBlock } from '../session/operator-block.js';
 import {
@@ -171,7 +176,7 @@ async function chooseOperatorBlock(
 }
 
 /** Returns the spec's DNS settings, omitting the field if the cluster has no DNS records. */
-function namesIn(session: ClusterSession, existing: ClusterDescription | null): Pick<ClusterSpec, 'names'> {
+function namesIn(session: AccountSession, existing: ClusterDescription | null): Pick<ClusterSpec, 'names'> {
   const names = namesOf(session.config, existing, usualDomain(clusterId(session)));
   return names === undefined ? {} : { names };
 }
@@ -182,7 +187,7 @@ function clientsIn({ clients }: ResolvedSettings): Pick<ClusterSpec, 'clients'> 
 }
 
 /** Only the archive's permissions need the bucket's owner. The field is omitted otherwise, because an older release's stack does not know it. */
-function addBucketOwner(spec: ClusterSpec, { config, account }: ClusterSession): ClusterSpec {
+function addBucketOwner(spec: ClusterSpec, { config, account }: AccountSession): ClusterSpec {
   const stateBucketOwner = config.stateBucketOwner ?? account;
   return spec.archiveAccess === true && stateBucketOwner !== undefined ? { ...spec, stateBucketOwner } : spec;
 }
@@ -221,20 +226,18 @@ async function detectOperatorBlock(
 }
 
 /** The settings that determine the operator's source address. */
-function placeOf({ cloud, config }: ClusterSession): Parameters<typeof findOperatorBlock>[0] {
+function placeOf({ cloud, config }: AccountSession): Parameters<typeof findOperatorBlock>[0] {
   return { kind: cloud.kind, ...(config.via === undefined ? {} : { via: config.via }) };
 }
 
 /** Refuses an invalid spec, with messages that name the setting. */
-function refuseMalformed(spec: ClusterSpec, { hints }: ClusterSession): void {
+function refuseMalformed(spec: ClusterSpec, { hints }: AccountSession): void {
   const { error } = clusterSpecSchema.safeParse(spec);
   if (error === undefined) return;
   const sentences = error.issues.map(({ path: [field, ...rest], message }) => {
     const name = String(field);
     const where =
-      name in sources
-        ? (hints.setting?.(name as keyof Config) ?? nameFlagAndVariable(name as keyof Config))
-        : name;
+      name in sources ? (hints.setting?.(name) ?? nameFlagAndVariable(name as keyof Config)) : name;
     return `${[where, ...rest].join('.')}: ${message}.`;
   });
   throw CommandFailed.of('invalid-input', 1, sentences);

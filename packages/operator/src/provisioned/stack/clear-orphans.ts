@@ -9,7 +9,7 @@ import {
 } from '@moult/aws/internal';
 import type { NodePlacements } from '../session/choose-addresses.js';
 import type { StackState } from '../session/stack-state.js';
-import { type ClusterSession, clusterId } from '../session/cluster-session.js';
+import { clusterId, type AccountSession, type MemberSession } from '../session/cluster-session.js';
 import { CommandFailed } from '@moult/service';
 import { blockOfData, judgeOrphans, placementsOf } from './orphans.js';
 import { refuseNameClash } from './refuse-name-clash.js';
@@ -28,7 +28,7 @@ export interface ReclaimedData {
  * @throws {CommandFailed} (4) if instances run and the state is lost, or another cluster uses the same resource names.
  */
 export async function findReclaimable(
-  session: ClusterSession,
+  session: AccountSession,
   state: StackState | null,
 ): Promise<ReclaimedData & { readonly remove: readonly Resource[] }> {
   const { environment, cluster } = clusterId(session);
@@ -54,10 +54,7 @@ export async function findReclaimable(
 }
 
 /** Like `findReclaimable`, but removes the unused resources. Call it under the lease. */
-export async function clearOrphans(
-  session: ClusterSession,
-  state: StackState | null,
-): Promise<ReclaimedData> {
+export async function clearOrphans(session: MemberSession, state: StackState | null): Promise<ReclaimedData> {
   const { clients, say } = session;
   const { remove, ...kept } = await findReclaimable(session, state);
   await clearRole(session, state);
@@ -82,7 +79,7 @@ export function reclaimedLines({ volumes, block }: ReclaimedData): readonly stri
  * Removes a role or profile that is not in the state, because it blocks a new one with its name. Only this region's are considered: a cluster of the
  * same name in another region reads its secrets through its own role.
  */
-async function clearRole(session: ClusterSession, state: StackState | null): Promise<void> {
+async function clearRole(session: AccountSession, state: StackState | null): Promise<void> {
   const { clients, say } = session;
   const { own, unplaced } = await findClusterRoles(clients, clusterId(session));
   // An IAM role in this cluster's Terraform state counts as this region's, whichever region its inline policy names.

@@ -6,6 +6,7 @@ import { account, testSession, description, instances } from '../../testing/test
 import { requireProvisioning } from '../release/desired-deployment.js';
 import { ensureSecrets, restoreSecrets } from './ensure-secrets.js';
 import { writeSecretsNote } from '../../state/secrets-note.js';
+import { admitStep } from '../../testing/run-commands.js';
 
 /** A session without parameters, optionally denied the operator-only ones, and a log of the calls to the service. */
 function sessionWith({
@@ -38,9 +39,9 @@ function sessionWith({
 // Safety rule: a secret added during a rotation would be lost with the next stage, or would restore an old value.
 test('no operator-only secrets are added during a rotation', async () => {
   const { session, parts } = sessionWith({ isDenied: false });
-  await ensureSecrets(session, description);
+  await ensureSecrets(admitStep(session), description);
   await writeSecretsNote(recordsOf(session), { edition: 1, stage: 'both-trusted', writing: null });
-  await ensureSecrets(session, description);
+  await ensureSecrets(admitStep(session), description);
   expect(parts).toMatchObject([{ access: 'tokens' }, undefined]);
 });
 
@@ -51,14 +52,14 @@ test('the service is told whether instances exist that use the stored secrets', 
     [[], 'none'],
   ] as const) {
     const { session, parts } = sessionWith({ isDenied: false, machines });
-    await ensureSecrets(session, description);
+    await ensureSecrets(admitStep(session), description);
     expect(parts).toMatchObject([{ machines: told }]);
   }
 });
 
 test('a cluster with authentication is not created by a caller that may not store its password', async () => {
   const { session, parts } = sessionWith({ isDenied: true });
-  await expect(ensureSecrets(session, description)).rejects.toThrow('You may not write below');
+  await expect(ensureSecrets(admitStep(session), description)).rejects.toThrow('You may not write below');
   expect(parts).toEqual([]);
 });
 
@@ -85,21 +86,21 @@ function standing(names: readonly string[], machines: readonly object[]) {
 // Safety rule: with regenerated secrets, the running members would reject the next instance.
 test('missing secrets are generated only if no instance runs', async () => {
   const gone = standing([], instances);
-  await expect(ensureSecrets(gone.session, description)).rejects.toThrow(
+  await expect(ensureSecrets(admitStep(gone.session), description)).rejects.toThrow(
     'All secrets below /moult/prod/etcd are missing, but running instances use them.',
   );
   expect(gone.asked).toEqual([]);
   const fresh = standing([], []);
-  await ensureSecrets(fresh.session, description);
+  await ensureSecrets(admitStep(fresh.session), description);
   expect(fresh.asked).toEqual(['secrets']);
 });
 
 test('before an observation, secrets are restored only if one that it needs is missing', async () => {
   const whole = standing(['client-ca', 'operator', 'peer-ca'], instances);
-  await restoreSecrets(whole.session, description);
+  await restoreSecrets(admitStep(whole.session), description);
   expect(whole.asked).toEqual([]);
   const without = standing(['client-ca', 'peer-ca'], instances);
-  await restoreSecrets(without.session, description);
+  await restoreSecrets(admitStep(without.session), description);
   expect(without.asked).toEqual(['secrets']);
 });
 
@@ -110,6 +111,6 @@ test('secrets that one listing misses do not count as lost', async () => {
     Promise.resolve({ Parameters: (listings += 1) === 1 ? [] : [{ Name: 'any' }] });
   const provisioning = { ...requireProvisioning(session.release), operatorSecrets: ['operator'] };
   const release = { ...session.release, service: { ...session.release.service, provisioning } };
-  await ensureSecrets({ ...session, release }, description);
+  await ensureSecrets(admitStep({ ...session, release }), description);
   expect([listings > 1, parts.length]).toEqual([true, 1]);
 });

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { listClusterInstances, secretLagMs } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { CommandFailed, type SecretStore } from '@moult/service';
-import { type ClusterSession, storesOf, secretsOf } from '../session/cluster-session.js';
+import { storesOf, secretsOf, type CommandSession, type AccountSession } from '../session/cluster-session.js';
 import { ensureArchiveKey } from './archive.js';
 import { openAllowedOperatorSecrets } from '../session/cluster-secrets.js';
 import { isSettled, readSecretsNote } from '../../state/secrets-note.js';
@@ -12,7 +12,7 @@ import { requireProvisioning } from '../release/desired-deployment.js';
 import type { ClusterStores } from '../session/cluster-stores.js';
 
 /** Ensures that the release's secrets exist before instances read them at boot. Holds the lease, because nothing may be added during a rotation. */
-export async function ensureSecrets(from: ClusterSession, description: ClusterDescription): Promise<void> {
+export async function ensureSecrets(from: CommandSession, description: ClusterDescription): Promise<void> {
   await withClusterLease(from, async ({ session }) => {
     await ensureUnderLease(session, description).catch(async (error: unknown) => {
       if (!isSecretMissing(error)) throw error;
@@ -29,7 +29,7 @@ function isSecretMissing(error: unknown): boolean {
   return error instanceof Error && 'reason' in error && error.reason === 'secret-missing';
 }
 
-async function ensureUnderLease(session: ClusterSession, description: ClusterDescription): Promise<void> {
+async function ensureUnderLease(session: AccountSession, description: ClusterDescription): Promise<void> {
   const { access } = session.release;
   const provisioning = requireProvisioning(session.release);
   const now = session.now().getTime();
@@ -55,7 +55,7 @@ async function ensureUnderLease(session: ClusterSession, description: ClusterDes
 
 /** Restores a lost secret that commands need to query the members, which would otherwise all appear unreachable. Does nothing if none is lost. */
 export async function restoreSecrets(
-  session: ClusterSession,
+  session: CommandSession,
   description: ClusterDescription,
 ): Promise<void> {
   if ((await listLostSecrets(session)).length > 0) await ensureSecrets(session, description);
@@ -66,7 +66,7 @@ export async function restoreSecrets(
  * @throws {CommandFailed} (4) with the service's own remedy, or with the command that generates the secret again.
  */
 export async function refuseLostSecrets(
-  session: ClusterSession,
+  session: AccountSession,
   description: ClusterDescription,
 ): Promise<void> {
   if ((await listLostSecrets(session)).length === 0) return;
@@ -89,7 +89,7 @@ export async function refuseLostSecrets(
 }
 
 /** The advice if a lost secret keeps the members from being queried, otherwise null. */
-export async function adviseLostSecrets(session: ClusterSession): Promise<Omit<RepairAdvice, 'out'> | null> {
+export async function adviseLostSecrets(session: AccountSession): Promise<Omit<RepairAdvice, 'out'> | null> {
   // A caller that may not list the secrets still gets the rest of the status.
   const lost = await listLostSecrets(session).catch(() => []);
   if (lost.length === 0) return null;
@@ -101,12 +101,12 @@ export async function adviseLostSecrets(session: ClusterSession): Promise<Omit<R
   };
 }
 
-function describeLostSecrets(session: ClusterSession, lost: readonly string[]): string {
+function describeLostSecrets(session: AccountSession, lost: readonly string[]): string {
   const { path } = secretsOf(session).nodes;
   return `Moult cannot query the members, because these secrets are missing below ${path}: ${lost.join(', ')}.`;
 }
 
-async function listLostSecrets(session: ClusterSession): Promise<readonly string[]> {
+async function listLostSecrets(session: AccountSession): Promise<readonly string[]> {
   const { operatorSecrets } = requireProvisioning(session.release);
   if (operatorSecrets.length === 0) return [];
   const present = await secretsOf(session).nodes.list();

@@ -1,8 +1,8 @@
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
-import { type ClusterSession, secretsOf } from '../session/cluster-session.js';
+import { secretsOf, type AccountSession } from '../session/cluster-session.js';
 
 /** Creates the secrets of the nodes that a resize adds, and deletes those of removed nodes. Call it under the lease. */
-export async function fitSecrets(session: ClusterSession, layout: ClusterDescription): Promise<void> {
+export async function fitSecrets(session: AccountSession, layout: ClusterDescription): Promise<void> {
   const from = layout.resize?.from ?? layout.nodes.length;
   await session.release.service.resize?.fitSecrets(secretsOf(session), {
     layout,

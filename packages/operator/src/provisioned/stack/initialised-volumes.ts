@@ -1,9 +1,9 @@
 import { DescribeVolumesCommand, type Volume } from '@aws-sdk/client-ec2';
 import { parseVolumeUse, removedNode, tagKeys, tagOf } from '@moult/aws/internal';
-import { clusterId, type ClusterSession } from '../session/cluster-session.js';
+import { clusterId, type AccountSession } from '../session/cluster-session.js';
 
 /** The volumes of the cluster's nodes that have held data, including those that are being deleted. */
-export async function listInitialisedVolumes(session: ClusterSession): Promise<readonly Volume[]> {
+export async function listInitialisedVolumes(session: AccountSession): Promise<readonly Volume[]> {
   const { environment, cluster } = clusterId(session);
   const Filters = [
     { Name: `tag:${tagKeys.environment}`, Values: [environment] },
@@ -15,7 +15,7 @@ export async function listInitialisedVolumes(session: ClusterSession): Promise<r
 }
 
 /** The service version that last used each volume with data. Null for a volume whose tag does not say. */
-export async function readVolumeVersions(session: ClusterSession): Promise<readonly (string | null)[]> {
+export async function readVolumeVersions(session: AccountSession): Promise<readonly (string | null)[]> {
   return (await listInitialisedVolumes(session))
     .filter(({ State }) => State !== 'deleting' && State !== 'deleted')
     .map(

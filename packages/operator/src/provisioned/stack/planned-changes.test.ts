@@ -8,6 +8,7 @@ import { type ClusterSession, readCurrentStackState, stateLocation } from '../se
 import { account, type Answers, testSession } from '../../testing/test-session.js';
 import { findApplicablePlan, type LastPlan, planStackChanges } from './planned-changes.js';
 import { workspaceOf } from './with-cluster-lease.js';
+import { admitStep } from '../../testing/run-commands.js';
 
 /** The AWS responses. A test changes them to simulate drift. */
 let answers: Record<string, object>;
@@ -52,7 +53,11 @@ function started(): readonly string[] {
 
 async function changed(last: LastPlan = 'counts'): Promise<readonly string[]> {
   const { signal } = new AbortController();
-  const leased = { session, signals: { leave: signal, stop: signal }, still: () => Promise.resolve() };
+  const leased = {
+    session: admitStep(session),
+    signals: { leave: signal, stop: signal },
+    still: () => Promise.resolve(),
+  };
   const state = await readCurrentStackState(session);
 
   const changes = await planStackChanges(workspaceOf(leased), session.clients, { spec, state, last });
@@ -115,7 +120,7 @@ test('the convergence check does not reuse an earlier plan', async () => {
 async function findShownPlan() {
   const { signal } = new AbortController();
   const workspace = workspaceOf({
-    session,
+    session: admitStep(session),
     signals: { leave: signal, stop: signal },
     still: () => Promise.resolve(),
   });

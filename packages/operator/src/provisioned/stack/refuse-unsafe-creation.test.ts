@@ -3,7 +3,6 @@ import { CommandFailed, requireCapability } from '@moult/service';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import * as volumes from '../../backup/discard-volumes.js';
 import * as restores from '../../backup/restore.js';
-import { manageBackups } from '../../backup/backup.js';
 import * as changes from '../../commands/apply/provisioned-change.js';
 import { deployedSession } from '../../locate/recorded-sessions.js';
 import { createDecline } from '../../messages/outcome.js';
@@ -16,6 +15,8 @@ import { toExitCode } from '../../testing/to-exit-code.js';
 import * as creation from '../rollout/create.js';
 import { planStack } from '../rollout/apply-stack.js';
 import type { ClusterSession } from '../session/cluster-session.js';
+import { runCommand, admitStep } from '../../testing/run-commands.js';
+import { backupCommand } from '../../commands/backup/index.js';
 
 interface Setup {
   readonly environment?: string;
@@ -43,12 +44,14 @@ function plan({ environment = 'prod', nodes = 3, isDamaging = false, state = 'ne
     provisioning: { ...requireCapability(release.service, 'provisioning'), allNodesVote: true },
     findDataDamage: () => (isDamaging ? { because: 'members diverge', instead: '2' } : undefined),
   };
-  return planStack({
-    ...session,
-    config: { ...config, environment, nodes, ...(state !== 'running' && placement) },
-    release: { ...release, service },
-    ...setup.session,
-  }).catch((error: unknown) => (error instanceof CommandFailed ? error.reasons.join() : errorMessage(error)));
+  return planStack(
+    admitStep({
+      ...session,
+      config: { ...config, environment, nodes, ...(state !== 'running' && placement) },
+      release: { ...release, service },
+      ...setup.session,
+    }),
+  ).catch((error: unknown) => (error instanceof CommandFailed ? error.reasons.join() : errorMessage(error)));
 }
 
 test('only production is not created on a version that damages data', async () => {
@@ -97,7 +100,7 @@ test("a restore marks the session in which it creates a definition's cluster", a
 test("a restore marks the session in which it creates a release's cluster", async () => {
   const account = new BackupAccount();
   const confirm = () => Promise.resolve(true);
-  await manageBackups(account.session, { does: 'take' }, confirm);
+  await runCommand(backupCommand, account.session, {}, confirm);
   account.running = 0;
   const create = vi.spyOn(creation, 'create').mockRejectedValue(createDecline());
   vi.spyOn(volumes, 'replaceVolumes').mockResolvedValue();

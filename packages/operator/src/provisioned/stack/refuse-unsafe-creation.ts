@@ -4,7 +4,12 @@ import { CommandFailed } from '@moult/service';
 import { keepsData } from '../../rollout/backup-choice.js';
 import { mayHoldVersion, refuseDamagingVersion } from '../../rollout/damaging-version.js';
 import type { ChosenImage } from '../session/choose-image.js';
-import { clusterId, type ClusterSession, isProductionSession } from '../session/cluster-session.js';
+import {
+  clusterId,
+  isProductionSession,
+  type AccountSession,
+  type ClusterSession,
+} from '../session/cluster-session.js';
 import type { ChosenSpec } from './choose-spec.js';
 import { readVolumeVersions } from './initialised-volumes.js';
 import { nameSetting } from '../../account/settings/sources.js';
@@ -39,7 +44,7 @@ export async function refuseUnsafeCreation(
  * @throws {CommandFailed} (4)
  */
 export async function refuseDamagingStart(
-  session: ClusterSession,
+  session: AccountSession,
   { image, serviceVersion }: ChosenImage,
   stack: ClusterDescription | null,
 ): Promise<void> {
@@ -54,7 +59,7 @@ export async function refuseDamagingStart(
 }
 
 /** Safety rule: the voters keep their majority if any one zone is lost. */
-function refuseZoneMajority({ hints }: ClusterSession, spec: ChosenSpec['spec']): void {
+function refuseZoneMajority({ hints }: AccountSession, spec: ChosenSpec['spec']): void {
   const { nodes } = planAddresses(spec);
   const most = Math.max(...spec.zones.map((zone) => nodes.filter((node) => node.zone === zone).length));
   if (2 * most < nodes.length) return;

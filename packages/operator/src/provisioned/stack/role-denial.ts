@@ -1,12 +1,12 @@
 import { parameterDenialId } from '@moult/cluster-stack/internal';
-import { type ClusterSession, readCurrentStackState } from '../session/cluster-session.js';
+import { readCurrentStackState, type AccountSession } from '../session/cluster-session.js';
 
 /**
  * Warns if the nodes' role may read other clusters' parameters. `command` applies the denial. It reads the role's policy from Terraform's
  * state, which needs no permission in IAM.
  */
 export async function warnOfMissingDenial(
-  session: ClusterSession,
+  session: AccountSession,
   command: string,
 ): Promise<readonly string[]> {
   const state = await readCurrentStackState(session);

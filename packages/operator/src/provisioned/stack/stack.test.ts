@@ -8,6 +8,7 @@ import { applyStack } from '../rollout/apply-stack.js';
 import { Stack } from './stack.js';
 import { type HeldLock, noteOwner } from './terraform-owner.js';
 import { withClusterLease, workspaceOf } from './with-cluster-lease.js';
+import { admitStep } from '../../testing/run-commands.js';
 
 const running = thisProcess();
 /** An earlier process with the same PID. */
@@ -17,7 +18,7 @@ const exited: Owner = { ...running, started: '1' };
 async function planWhileLocked(lock: HeldLock | null) {
   const { session, folder, commands } = fakeTerraform(recordedSession().session, { lockId: 'lock-1' });
   await noteOwner(session.clients.s3, recordsLocation(session), { holder: 'grace', processes: [], lock });
-  const planned = withClusterLease(session, async (leased) => {
+  const planned = withClusterLease(admitStep(session), async (leased) => {
     await using stack = await Stack.open(workspaceOf(leased), folder);
     return await stack.plan();
   });
@@ -49,7 +50,10 @@ test('Terraform is not started after the lease was lost', async () => {
   const lost = new Error('the lease was lost');
   const signals = { leave: session.interrupts.first, stop: session.interrupts.second };
   await expect(
-    Stack.open(workspaceOf({ session, signals, still: () => Promise.reject(lost) }), folder),
+    Stack.open(
+      workspaceOf({ session: admitStep(session), signals, still: () => Promise.reject(lost) }),
+      folder,
+    ),
   ).rejects.toBe(lost);
   expect(commands()).toEqual([]);
 });
@@ -59,6 +63,6 @@ test('the session is told the changes of a plan after it is applied', async () =
   const { session, commands } = fakeTerraform(recordedSession().session, { changes: [change] });
   const told: unknown[] = [];
   const onApplied = (changes: unknown): void => void told.push({ changes, after: commands().at(-1) });
-  await applyStack({ ...session, onApplied });
+  await applyStack(admitStep({ ...session, onApplied }));
   expect(told).toMatchObject([{ changes: [change], after: 'apply' }]);
 });

@@ -2,7 +2,7 @@ import type { Volume } from '@aws-sdk/client-ec2';
 import { listVolumeModifications } from '@moult/aws/internal';
 import { type ClusterSpec, planAddresses } from '@moult/cluster-stack/internal';
 import { CommandFailed } from '@moult/service';
-import { type ClusterSession, readCurrentStackState } from '../session/cluster-session.js';
+import { readCurrentStackState, type AccountSession } from '../session/cluster-session.js';
 import { volumesIn } from '../session/stack-state.js';
 import type { PlannedChange } from '../terraform/messages.js';
 
@@ -71,7 +71,7 @@ const modifiedAttributes: ReadonlySet<string> = new Set(['size', 'type', 'iops',
  * @throws {CommandFailed} (4) naming each such volume.
  */
 export async function refuseBusyVolumes(
-  session: ClusterSession,
+  session: AccountSession,
   changes: readonly PlannedChange[],
 ): Promise<void> {
   const modified = changes.filter(
@@ -85,7 +85,7 @@ export async function refuseBusyVolumes(
 }
 
 /** Like {@link refuseBusyVolumes}, for the volumes with these ids. */
-export async function refuseIfBeingModified(session: ClusterSession, ids: readonly string[]): Promise<void> {
+export async function refuseIfBeingModified(session: AccountSession, ids: readonly string[]): Promise<void> {
   const busy = await listVolumeModifications(session.clients.ec2Reads, ids);
   if (busy === 'denied') {
     session.say('warning: EC2 may refuse the volume changes: ec2:DescribeVolumesModifications is denied');
@@ -98,7 +98,7 @@ export async function refuseIfBeingModified(session: ClusterSession, ids: readon
 }
 
 /** Whether EC2 reports an unfinished modification of one of the cluster's data volumes. */
-export async function hasBusyVolume(session: ClusterSession): Promise<boolean> {
+export async function hasBusyVolume(session: AccountSession): Promise<boolean> {
   const ids = [...volumesIn(await readCurrentStackState(session)).values()];
   const busy = await listVolumeModifications(session.clients.ec2Reads, ids);
   return busy !== 'denied' && busy.length > 0;

@@ -5,6 +5,7 @@ import type { ClusterSession } from '../session/cluster-session.js';
 import { MemoryObjects } from '../../testing/memory-objects.js';
 import { SshPools } from '../engine/open-cluster.js';
 import { withClusterLease } from './with-cluster-lease.js';
+import { admitStep } from '../../testing/run-commands.js';
 
 const Bucket = 'moult-state';
 const lease = 'moult/prod/consul/lease.json';
@@ -44,16 +45,16 @@ function takenBy(holder: string): void {
 }
 
 test('work runs under the lease, which is then released', async () => {
-  const seen = await withClusterLease(createSession('ada'), () => Promise.resolve(held()));
+  const seen = await withClusterLease(admitStep(createSession('ada')), () => Promise.resolve(held()));
   expect(seen).toMatchObject({ holder: 'ada', state: 'held' });
   expect(held().state).toBe('released');
 });
 
 test('of two concurrent commands, one runs and the other is told the holder', async () => {
-  const working = withClusterLease(createSession('ada'), async () => {
-    await expect(withClusterLease(createSession('grace'), () => Promise.resolve())).rejects.toThrow(
-      'ada holds the lease',
-    );
+  const working = withClusterLease(admitStep(createSession('ada')), async () => {
+    await expect(
+      withClusterLease(admitStep(createSession('grace')), () => Promise.resolve()),
+    ).rejects.toThrow('ada holds the lease');
   });
   await working;
 });
@@ -61,7 +62,7 @@ test('of two concurrent commands, one runs and the other is told the holder', as
 // Safety rule: a process that has lost its lease sends no AWS request. Removing `gated` from with-cluster-lease.ts makes this test fail.
 test('the clients of a runner that has lost the lease send no more requests', async () => {
   const session = createSession('ada');
-  const working = withClusterLease(session, async (leased) => {
+  const working = withClusterLease(admitStep(session), async (leased) => {
     const { s3 } = leased.session.clients;
     await s3.send(new PutObjectCommand({ Bucket, Key: 'before', Body: 'x' }));
     takenBy('grace');
@@ -86,13 +87,13 @@ test('the clients of a runner that has lost the lease send no more requests', as
 test('work under the lease has separate SSH sessions, which are not reopened once it is lost', async () => {
   await using sshPools = new SshPools();
   const session = { ...createSession('ada'), sshPools };
-  expect(await withClusterLease(session, (leased) => Promise.resolve(leased.session.sshPools))).not.toBe(
-    sshPools,
-  );
+  expect(
+    await withClusterLease(admitStep(session), (leased) => Promise.resolve(leased.session.sshPools)),
+  ).not.toBe(sshPools);
 });
 
 test("the first interrupt stops Terraform's plan, and only the second stops an apply", async () => {
-  await withClusterLease(createSession('ada'), ({ signals }) => {
+  await withClusterLease(admitStep(createSession('ada')), ({ signals }) => {
     first.abort();
     expect([signals.leave.aborted, signals.stop.aborted]).toEqual([true, false]);
     second.abort();

@@ -1,25 +1,23 @@
 import { gated, withThrottleRetry } from '@moult/aws/internal';
 import {
-  type ClusterSession,
   type LeasedSession,
   runnerOf,
   recordsOf,
   stateLocation,
+  type CommandSession,
 } from '../session/cluster-session.js';
 import { withOperation } from '../../state/with-operation.js';
 import { SshPools } from '../engine/open-cluster.js';
-import { assignCommand } from '../session/admit-session.js';
 import type { Workspace } from './stack.js';
 
 export type { LeasedSession };
 
 /** Runs `work` under the cluster's lease, if the session's command is still admitted. */
 export async function withClusterLease<Value>(
-  session: ClusterSession,
+  session: CommandSession,
   work: (leased: LeasedSession) => Promise<Value>,
 ): Promise<Value> {
-  // A program that calls one of the exported steps itself has no command to admit.
-  const { interrupts, operations = assignCommand(session, 'read').operations } = session;
+  const { interrupts, operations } = session;
   return withOperation(operations, session, async ({ lost, still }) => {
     const signals = {
       leave: AbortSignal.any([interrupts.first, lost]),

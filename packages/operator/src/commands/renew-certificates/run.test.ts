@@ -11,8 +11,9 @@ import {
 } from '../../state/secrets-note.js';
 import { type RenewalDirection, writeSecrets } from './write-secrets.js';
 import { account, testSession } from '../../testing/test-session.js';
-import { rotateInStages, renewCertificates } from './renew-certificates.js';
+import { rotateInStages } from './run.js';
 import { recordsOf } from '../../provisioned/session/cluster-session.js';
+import { renewCertificates, admitStep } from '../../testing/run-commands.js';
 
 const order = [null, 'prepared', 'a', 'b', 'clean-up', null];
 
@@ -44,7 +45,7 @@ test('a stage is written only once every node has the previous one, and each get
     bring: async () => {
       story.push(`every node has edition ${String((await readSecretsNote(recordsOf(session))).edition)}`);
     },
-    write: (note) => writeSecrets(session, { renewal, note, direction: 'forward' }),
+    write: (note) => writeSecrets(admitStep(session), { renewal, note, direction: 'forward' }),
   });
   expect(story).toEqual([
     'every node has edition 0',
@@ -76,7 +77,7 @@ test('an interrupted stage is finished first, even if the rotation is being undo
   const { session } = createSession();
   const steps: string[] = [];
   const go = async (renewal: Rotation, direction: RenewalDirection): Promise<SecretsNote> =>
-    writeSecrets(session, { renewal, note: await readSecretsNote(recordsOf(session)), direction });
+    writeSecrets(admitStep(session), { renewal, note: await readSecretsNote(recordsOf(session)), direction });
   await go(renewalOf(steps), 'forward');
   await expect(go(renewalOf([], 1), 'forward')).rejects.toThrow('killed');
   expect(await readSecretsNote(recordsOf(session))).toEqual({ edition: 1, stage: 'a', writing: { to: 'b' } });
@@ -91,8 +92,8 @@ test('a command that was overtaken writes nothing', async () => {
   const { session } = createSession();
   const steps: string[] = [];
   const note = await readSecretsNote(recordsOf(session));
-  await writeSecrets(session, { renewal: renewalOf(steps), note, direction: 'forward' });
-  const late = writeSecrets(session, { renewal: renewalOf(steps), note, direction: 'forward' });
+  await writeSecrets(admitStep(session), { renewal: renewalOf(steps), note, direction: 'forward' });
+  const late = writeSecrets(admitStep(session), { renewal: renewalOf(steps), note, direction: 'forward' });
   await expect(late).rejects.toThrow('Another command has continued this rotation in the meantime.');
   expect(steps).toEqual(['none → prepared', 'prepared → a']);
 });
@@ -102,7 +103,7 @@ test('a refused stage is not recorded, so that the rotation can still be undone'
   const steps: string[] = [];
   const renewal = { ...renewalOf(steps), check: () => Promise.reject(new Error('an agent is away')) };
   const note = await readSecretsNote(recordsOf(session));
-  const begun = writeSecrets(session, { renewal, note, direction: 'forward' });
+  const begun = writeSecrets(admitStep(session), { renewal, note, direction: 'forward' });
   await expect(begun).rejects.toThrow('an agent is away');
   expect(steps).toEqual([]);
   expect(await readSecretsNote(recordsOf(session))).toEqual(note);
@@ -121,7 +122,7 @@ test('--applications-ready applies only to the stage at which it was given', asy
     },
   };
   const go = async (readyAt: string | null): Promise<SecretsNote> =>
-    writeSecrets(session, {
+    writeSecrets(admitStep(session), {
       renewal,
       note: await readSecretsNote(recordsOf(session)),
       direction: 'forward',
@@ -149,7 +150,7 @@ test('--undo is refused if no rotation is in progress', async () => {
 test('--reread rolls out the stored secrets as a new edition, and blocks other rotations meanwhile', async () => {
   const { session } = createSession();
   const write = async (): Promise<SecretsNote> =>
-    writeSecrets(session, {
+    writeSecrets(admitStep(session), {
       renewal: reread,
       note: await readSecretsNote(recordsOf(session)),
       direction: 'forward',

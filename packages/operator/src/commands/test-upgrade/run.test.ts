@@ -6,7 +6,7 @@ import { neverInterrupted } from '../../messages/interrupts.js';
 import type { DesiredDeployment } from '../../provisioned/release/desired-deployment.js';
 import { commandHints } from '../../messages/command-hints.js';
 import { consulLoopback } from '@moult/consul-probe/internal';
-import { testUpgrade } from './test-upgrade.js';
+import { runInAccount as testUpgrade } from './run.js';
 
 /** An account with the images of two releases, and a log of its requests. */
 async function accountWith(versions: { readonly v2: string; readonly v3: string }) {

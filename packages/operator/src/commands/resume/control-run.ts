@@ -1,10 +1,9 @@
-import { withManagedAdopted } from '../adopted/with-managed.js';
-import { controlDefined } from './resume/control-defined.js';
-import type { RunOptions } from './open-cluster.js';
-import { control } from './resume/control-provisioned.js';
-import { type ControlRequest, controlRun } from '../rollout/control-run.js';
-import { checkBackup } from './check-backup.js';
-import type { Implementation } from './command.js';
+import { withManagedAdopted } from '../../adopted/with-managed.js';
+import { controlDefined } from './control-defined.js';
+import { control } from './control-provisioned.js';
+import { type ControlRequest, controlRun } from '../../rollout/control-run.js';
+import { checkBackup } from '../check-backup.js';
+import type { Implementation, RunOptions } from '../command.js';
 
 /** The request of `pause`, `resume` and `abort`. */
 export interface RunControl extends RunOptions {

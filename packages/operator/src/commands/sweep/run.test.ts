@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { clusterTags, recordedSession } from '../../testing/recorded-session.js';
-import { expiredEnvironments, sweep } from './sweep.js';
+import { expiredEnvironments, sweep } from './run.js';
 
 const now = new Date('2026-01-02T00:00:00Z');
 const buildResource = (environment: string, expires?: string) => ({ environment, expires });

@@ -9,7 +9,6 @@ import { SimulatedOperator } from '../../testing/simulated-operator.js';
 import { toExitCode } from '../../testing/to-exit-code.js';
 import { runUntil } from '../../testing/unfinished-operations.js';
 import type { SwitchoverRequest } from '../../rollout/switchover/switch-over.js';
-import { switchOverAdopted, switchOverProvisioned } from './switchover-commands.js';
 
 /** A simulated cluster, and its command. */
 interface Subject {
@@ -39,7 +38,7 @@ function openProvisioned(leadership: Leadership): Promise<Subject> {
     scenario,
     run: (request) => {
       account.hands = scenario.hands();
-      return toExitCode(session, switchOverProvisioned(session, request));
+      return toExitCode(session, runCommand(switchoverCommand, session, request, request.confirm));
     },
     interruptUpgrade: () => {
       operator.edit({ version: '2' });
@@ -61,7 +60,11 @@ async function openAdopted(leadership: Leadership): Promise<Subject> {
   };
   return {
     scenario,
-    run: (request) => toExitCode(account, switchOverAdopted({ account, cluster: session.cluster }, request)),
+    run: (request) =>
+      toExitCode(
+        account,
+        runCommand(switchoverCommand, { account, cluster: session.cluster }, request, request.confirm),
+      ),
     interruptUpgrade: () => expect(adopted.upgrade(kill)).rejects.toThrow('killed'),
   };
 }

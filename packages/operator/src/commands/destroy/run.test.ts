@@ -8,8 +8,8 @@ import type { SavedPlan } from '../../provisioned/terraform/terraform.js';
 import { type AwsAnswers, awsClients } from '../../testing/aws-clients.js';
 import { saveLocalSnapshots } from '../../testing/local-snapshots.js';
 import { account, testSession, instances } from '../../testing/test-session.js';
-import { destroy } from './destroy.js';
-import { destroyStackResources } from './destroy.js';
+import { destroyStackResources } from './run.js';
+import { destroy } from '../../testing/run-commands.js';
 
 const Tags = [
   { Key: 'moult:environment', Value: 'prod' },
@@ -131,10 +131,14 @@ test('foreign policies are detached from the role before Terraform removes it', 
   };
   const { signal } = new AbortController();
   const state = { addresses: new Map<string, string>(), role: 'prod-consul' };
-  await destroyStackResources({ session, signals: { leave: signal, stop: signal } }, stack, {
-    state,
-    deleteData: true,
-  });
+  await destroyStackResources(
+    { session: admitStep(session), signals: { leave: signal, stop: signal } },
+    stack,
+    {
+      state,
+      deleteData: true,
+    },
+  );
   expect(done).toEqual(['detach arn:audit', 'destroy']);
 });
 
@@ -162,10 +166,14 @@ test.each([
     };
     const { signal } = new AbortController();
     const state = { addresses: new Map([['vol-1', 'aws_ebs_volume.data']]), role: null };
-    await destroyStackResources({ session, signals: { leave: signal, stop: signal } }, stack, {
-      state,
-      deleteData,
-    });
+    await destroyStackResources(
+      { session: admitStep(session), signals: { leave: signal, stop: signal } },
+      stack,
+      {
+        state,
+        deleteData,
+      },
+    );
     expect([...new Set(done)]).toEqual(order);
   },
 );

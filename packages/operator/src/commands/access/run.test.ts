@@ -7,7 +7,7 @@ import type { ApplicationAccess } from '@moult/service';
 import { consul } from '@moult/consul-probe/service';
 import { account, testSession, description, instances } from '../../testing/test-session.js';
 import { readLoginEntries, recordLoginEvent } from '../../provisioned/logins/login-journal.js';
-import { manageAccess } from './manage-access.js';
+import { manageAccess } from '../../testing/run-commands.js';
 
 const ends = '2027-03-21T12:00:00.000Z';
 

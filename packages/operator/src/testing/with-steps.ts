@@ -1,0 +1,4 @@
+/** Returns a cluster whose commands get other steps. */
+export function withSteps(cluster: ManagedCluster, steps: Partial<AdmittedCluster>): ManagedCluster {
+  return { ...cluster, forCommand: (command) => ({ ...cluster.forCommand(command), ...steps }) };
+}

@@ -7,6 +7,8 @@ import { adoptable } from '../testing/adopted-account.js';
 import { type AdoptedScenario, adoptedScenario, managedOf } from '../testing/adopted-scenario.js';
 import { adoptedTarget } from './adopted-target.js';
 import { runRecordsOf } from './managed-adopted.js';
+import { runCommand } from '../testing/run-commands.js';
+import { switchoverCommand } from '../commands/switchover/index.js';
 import * as connections from './open-adopted.js';
 
 const refused = { exitCode: 4, reasons: ['state-at-risk'] };

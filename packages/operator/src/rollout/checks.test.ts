@@ -9,6 +9,7 @@ import type { ManagedCluster } from './managed-cluster.js';
 import { planCluster } from './plan.js';
 import { upgradeRequest } from './plan-rollout.js';
 import { rollOut, upgradeCluster } from './upgrade.js';
+import { withSteps } from '../testing/with-steps.js';
 
 /** Creates a simulated cluster. Its `read` opens it as a command would, with the given `checks` setting and the new image as the target. */
 async function cluster() {

@@ -5,6 +5,7 @@ import { adoptedScenario, managedOf } from '../testing/adopted-scenario.js';
 import { controlRun } from './control-run.js';
 import type { ManagedCluster } from './managed-cluster.js';
 import { upgradeCluster } from './upgrade.js';
+import { withSteps } from '../testing/with-steps.js';
 
 const hour = 3_600_000;
 const catchUp = { node: 'kv-2', setting: 'oplog window', windowMs: 2 * hour, remedy: 'Enlarge it' };

@@ -13,6 +13,7 @@ import { planCluster } from './plan.js';
 import { rollBackCluster } from './rollback.js';
 import { printClusterStatus, type RunStatus } from './status.js';
 import { upgradeCluster } from './upgrade.js';
+import { withSteps } from '../testing/with-steps.js';
 
 const yes = (): Promise<boolean> => Promise.resolve(true);
 const unasked = (): Promise<boolean> => Promise.reject(new Error('no confirmation was expected'));

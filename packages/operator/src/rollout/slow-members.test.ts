@@ -7,6 +7,7 @@ import { toExitCode } from '../testing/to-exit-code.js';
 import { type ControlRequest, controlRun } from './control-run.js';
 import type { ManagedCluster } from './managed-cluster.js';
 import { upgradeCluster } from './upgrade.js';
+import { withSteps } from '../testing/with-steps.js';
 
 afterEach(() => void vi.restoreAllMocks());
 

@@ -12,6 +12,7 @@ import type { AccessResult } from '../commands/access/run.js';
 import type { DefinedCluster } from '../locate/defined-cluster.js';
 import { prepareSession } from '../commands/prepare-session.js';
 import { assignCommand } from '../provisioned/session/admit-session.js';
+import type { Adopted } from '../adopted/with-managed.js';
 
 const yes: Confirm = () => Promise.resolve(true);
 

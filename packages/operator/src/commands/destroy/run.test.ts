@@ -9,7 +9,7 @@ import { type AwsAnswers, awsClients } from '../../testing/aws-clients.js';
 import { saveLocalSnapshots } from '../../testing/local-snapshots.js';
 import { account, testSession, instances } from '../../testing/test-session.js';
 import { destroyStackResources } from './run.js';
-import { destroy } from '../../testing/run-commands.js';
+import { destroy, admitStep } from '../../testing/run-commands.js';
 
 const Tags = [
   { Key: 'moult:environment', Value: 'prod' },

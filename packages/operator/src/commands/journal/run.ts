@@ -1,14 +1,14 @@
 import type { Entry } from '@moult/rolling-upgrade/internal';
 import { runRecordsOf } from '../../adopted/managed-adopted.js';
 import type { RunRecords } from '../../state/current-run.js';
-import { recordsOf, type AccountSession } from '../../provisioned/session/cluster-session.js';
+import { recordsOf, type MemberSession } from '../../provisioned/session/cluster-session.js';
 import { printJournal, readRunJournal } from '../../rollout/journal.js';
 import type { OpenAdopted, OpenProvisioned } from '../command.js';
 import type { CommandRequest } from './index.js';
 
 /** Reads a run's journal. */
 export function runProvisioned(
-  { session }: OpenProvisioned<AccountSession>,
+  { session }: OpenProvisioned<MemberSession>,
   request: CommandRequest,
 ): Promise<readonly Entry[]> {
   return readOrPrint(session, recordsOf(session), request);

@@ -10,7 +10,7 @@ import { buildConnectionTarget } from '../../provisioned/rollout/open-run.js';
 import {
   clusterId,
   readCurrentStackState,
-  type ClusterSession,
+  type MemberSession,
 } from '../../provisioned/session/cluster-session.js';
 import type { SshOptions } from '../api.js';
 
@@ -33,7 +33,7 @@ export interface NodeAccess {
 const loginMs = 30_000;
 
 /** Creates the access to the machines of a cluster that Moult has created. Throws {@link CommandFailed} (1) if there is none. */
-export async function createProvisionedAccess(session: ClusterSession): Promise<NodeAccess> {
+export async function createProvisionedAccess(session: MemberSession): Promise<NodeAccess> {
   const { clients, config, release, hints, say, interrupts } = session;
   const stack = (await readCurrentStackState(session))?.lastKnown ?? null;
   if (stack === null)

@@ -9,6 +9,8 @@ import { SimulatedOperator } from '../../testing/simulated-operator.js';
 import { toExitCode } from '../../testing/to-exit-code.js';
 import { runUntil } from '../../testing/unfinished-operations.js';
 import type { SwitchoverRequest } from '../../rollout/switchover/switch-over.js';
+import { runCommand } from '../../testing/run-commands.js';
+import { switchoverCommand } from './index.js';
 
 /** A simulated cluster, and its command. */
 interface Subject {

@@ -13,14 +13,14 @@ import { tagKeys } from '@moult/aws/internal';
 import { sshRoute } from '../../account/ssh-route.js';
 import { mayLose } from '../../rollout/state-at-risk.js';
 import { requireProvisioning } from '../release/desired-deployment.js';
-import type { ClusterSession } from '../session/cluster-session.js';
+import type { MemberSession } from '../session/cluster-session.js';
 
 /**
  * Opens the cluster for one run. Its resource tags must be the same whenever a plan is resumed, because EC2 idempotency tokens cover the
  * tags.
  */
 export async function openRun(
-  session: ClusterSession,
+  session: MemberSession,
   what: {
     readonly description: ClusterDescription;
     readonly rules: ServiceRules;
@@ -35,7 +35,7 @@ export async function openRun(
 
 /** Opens the cluster for observations and client requests. */
 export async function openObservedCluster(
-  session: ClusterSession,
+  session: MemberSession,
   description: ClusterDescription,
 ): Promise<ObservedCluster> {
   return openForObservation(await buildConnectionTarget(session, description));
@@ -43,7 +43,7 @@ export async function openObservedCluster(
 
 /** The inputs for connecting to a cluster's instances. */
 export async function buildConnectionTarget(
-  session: ClusterSession,
+  session: MemberSession,
   description: ClusterDescription,
 ): Promise<ClusterTarget> {
   const { clients, release, stateBucket, lifetime, cloud, config, sshPools } = session;

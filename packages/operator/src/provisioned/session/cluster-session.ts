@@ -62,6 +62,8 @@ export interface MemberSession extends AccountSession {
   readonly interrupts: Interrupts;
   /** The name under which this process holds the lease. It is unique to the process. */
   readonly holder: string;
+  /** The names of the state that the operator has accepted to lose, with `--accept-loss`. */
+  readonly acceptedLosses?: readonly string[] | undefined;
 }
 
 /** A session that can also plan changes, with the operator's options for a run. */
@@ -86,8 +88,6 @@ export interface ClusterSession extends MemberSession {
   readonly onTerraformCall?: TerraformSettings['onCall'];
   /** `tried` writes a test key to measure availability while nodes are replaced. Default: no test writes. */
   readonly writes?: 'tried' | 'left';
-  /** The names of the state that the operator has accepted to lose, with `--accept-loss`. */
-  readonly acceptedLosses?: readonly string[] | undefined;
   /** The names of the data that may be unavailable while a node is stopped. */
   readonly acceptedDowntime?: readonly string[] | undefined;
   /** Whether each run ends with a report in `folder`. Default: `off`. */

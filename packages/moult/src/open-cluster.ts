@@ -110,7 +110,7 @@ async function runMoult(
 }
 
 function createFailure(exitCode: number, outcome: SavedOutcome | null): ClusterError {
-  const { reasons, message, next, report } = outcome ?? { ...noOutcome, report: null };
+  const { reasons, message, next, report } = outcome ?? { ...noOutcome, next: null, report: null };
   // A rehearsal that was judged has neither a message nor a reason code; its report has the causes.
   const verdict = `The rehearsal did not pass.${report === null ? '' : ` report: ${report}`}`;
   return new ClusterError(message ?? verdict, {

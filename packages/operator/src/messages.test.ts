@@ -1,5 +1,6 @@
 import type { RunEnd } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
+import { describeStep } from '@moult/service/internal';
 import { memberFindings } from './adopted/survey/ask-members.js';
 import { commandHints } from './messages/command-hints.js';
 import { explainRunEnd } from './messages/describe-run-end.js';
@@ -16,7 +17,7 @@ test.each<[RunEnd, string]>([
   [{ kind: 'interrupted', at: 'now' }, 'stopped immediately; the journal is complete.'],
   [{ kind: 'finished', outcome: 'aborted', left: [] }, 'aborted: the run left no node out.'],
 ])('the end of a run %j says what state the cluster is in', (end, sentence) => {
-  expect(explainRunEnd(end, hints, 'rollback').lines[0]).toBe(sentence);
+  expect(explainRunEnd(end, hints, describeStep('rollback')).lines[0]).toBe(sentence);
 });
 
 test.each([

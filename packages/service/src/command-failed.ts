@@ -6,13 +6,30 @@ import type { Reason } from './reason.js';
  */
 export type ExitCode = 0 | 1 | 2 | 3 | 4 | 130;
 
+/** A suggested next step. */
+export interface NextStep {
+  /** The command to run on the same cluster, such as `replace`. Null if the step is something else. */
+  readonly command: string | null;
+  /** The command's operands and flags, such as `['kv-2', '--rebuild']`, without those that select the cluster. */
+  readonly args: readonly string[];
+  /** The step for a person: a command line, or a sentence. */
+  readonly text: string;
+}
+
+/** A step that is no command on the same cluster. Pure. */
+export function describeStep(text: string): NextStep {
+  return { command: null, args: [], text };
+}
+
 const marker = Symbol.for('moult.CommandFailed');
 
 /** The error of a command that cannot continue. It has one sentence per problem, and the command to run next. */
 export class CommandFailed extends Error {
   override readonly name = 'CommandFailed';
   readonly exitCode: ExitCode;
+  /** The text of `step`. */
   readonly next: string | undefined;
+  readonly step: NextStep | undefined;
   /** The messages, each printed on its own line. Quoted text may contain line breaks. */
   readonly sentences: readonly string[];
   /** Stable codes for scripts and tests. Empty only if another program constructed the error without them. */
@@ -32,15 +49,20 @@ export class CommandFailed extends Error {
     reason: Reason | readonly Reason[],
     exitCode: ExitCode,
     sentence: string | readonly string[],
-    next?: string,
+    next?: NextStep | string,
   ): CommandFailed {
     return new CommandFailed(exitCode, sentence, next, typeof reason === 'string' ? [reason] : reason);
+  }
+
+  /** A failure that the command's input has caused. */
+  static ofInput(sentence: string | readonly string[], next?: NextStep | string): CommandFailed {
+    return CommandFailed.of('invalid-input', 1, sentence, next);
   }
 
   constructor(
     exitCode: ExitCode,
     sentence: string | readonly string[],
-    next?: string,
+    next?: NextStep | string,
     reasons: readonly Reason[] = [],
   ) {
     const sentences = typeof sentence === 'string' ? [sentence] : sentence;
@@ -48,7 +70,8 @@ export class CommandFailed extends Error {
     Object.defineProperty(this, marker, { value: true });
     this.sentences = sentences;
     this.exitCode = exitCode;
-    this.next = next;
+    this.step = typeof next === 'string' ? describeStep(next) : next;
+    this.next = this.step?.text;
     this.reasons = reasons;
   }
 }

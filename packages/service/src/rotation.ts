@@ -1,6 +1,7 @@
 import type { AccessContext } from './access.js';
 import type { ClusterLayout, SecretStore } from './cluster.js';
 import type { ClusterConnection } from './connection.js';
+import type { NextStep } from './command-failed.js';
 
 /** A transition between two stages of a rotation. `from` is null at the start of the rotation, and `to` is null at its end. */
 export interface RotationStep {
@@ -18,6 +19,8 @@ export interface RotationContext {
   readonly applications?: 'ready' | 'unknown';
   /** The command that was run, and a function that formats another one for this cluster, for error messages. */
   readonly typed?: { readonly again?: string; other(command: string, args?: string): string };
+  /** Returns another command for this cluster as the next step of a `CommandFailed`. */
+  readonly suggest?: (command: string, args?: string) => NextStep;
   /** Prints a line for the operator. */
   readonly say?: (line: string) => void;
   /** The current time, in milliseconds since the epoch. */

@@ -183,5 +183,5 @@ test('.ci/run and the workflows never run a plain npm test', () => {
   expect(planNpmTest(options.trim())).toEqual(jobsOf('check', { parts: ['core'] }));
   const workflows = read('.github/workflows/ci.yml') + read('.github/workflows/soak.yml');
   const calls = [...workflows.matchAll(/script: test,?\s+(?:options: ([\w-]+))?/g)];
-  expect(calls.map(([, option]) => option)).toEqual(['--base', '--full', '--full']);
+  expect(calls.map(([, option]) => option)).toEqual(['--base', '--full']);
 });

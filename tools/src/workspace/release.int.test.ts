@@ -24,7 +24,7 @@ const graphFile = z.object({
 
 /** The part of the output of `--graph` that this test reads: the tasks that each task waits for. */
 const taskGraphFile = z.object({
-  tasks: z.object({ dependencies: z.record(z.string(), z.array(z.string())) }),
+  tasks: z.object({ dependencies: z.record(z.string(), z.array(z.object({ id: z.string() }))) }),
 });
 
 let scratch: ScratchWorkspace;
@@ -67,7 +67,7 @@ describe('nx release', () => {
     const { dependencies } = taskGraphFile.parse(JSON.parse(await scratch.read('graph.json'))).tasks;
     await scratch.remove('graph.json');
     for (const project of roots.keys())
-      expect(dependencies[`${project}:nx-release-publish`]).toContain(`${project}:build`);
+      expect(dependencies[`${project}:nx-release-publish`]).toContainEqual({ id: `${project}:build` });
   });
 
   test('publishes every public package', async () => {
@@ -170,7 +170,7 @@ async function consumerProject(packages: readonly Manifest[]): Promise<void> {
 /** The first entry point of each package. One that only starts a program cannot be imported. */
 function listEntries(packages: readonly Manifest[]): readonly string[] {
   return packages.flatMap(({ name, exports }) => {
-    const entry = Object.keys(exports).find((key) => !['./package.json', './internal/main'].includes(key));
+    const entry = Object.keys(exports).find((key) => !key.endsWith('.json') && key !== './internal/main');
     return entry === undefined ? [] : [name + entry.slice(1)];
   });
 }

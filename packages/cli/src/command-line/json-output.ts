@@ -18,13 +18,11 @@ export interface JsonOutput {
 export function startJsonOutput(command: string, format: OutputFormat): JsonOutput {
   const lines: string[] = [];
   let data: CommandResult['data'] = null;
-  let failure: { readonly message: string } | undefined;
   let outcome = noOutcome;
   let hasOwnDocument = false;
   const emit = format === 'events' ? createEventPrinter() : () => undefined;
   const recording = recordOutput({
     onMessage: (line) => lines.push(line),
-    onFailure: (message) => (failure = { message }),
     onOutcome: (later) => (outcome = mergeOutcome(outcome, later)),
     onData: (more) => (data = mergeResult(data, more)),
     ...(format === 'failure' ? { onDocument: () => (hasOwnDocument = true) } : {}),
@@ -37,8 +35,8 @@ export function startJsonOutput(command: string, format: OutputFormat): JsonOutp
     },
     finish: (exitCode) => {
       recording[Symbol.dispose]();
-      const message = failure?.message ?? (exitCode === 0 ? null : outcome.message) ?? findLastMessage(lines);
-      const result = { command, exitCode, ...outcome, message, data };
+      const message = (exitCode === 0 ? null : outcome.message) ?? findLastMessage(lines);
+      const result = { command, exitCode, ...outcome, message, next: outcome.next?.text ?? null, data };
       if (format === 'events') emit({ type: 'result', ...result });
       else if (format === 'result' || (exitCode !== 0 && !hasOwnDocument))
         printJson({ version: outputVersion, ...result });

@@ -48,21 +48,18 @@ function buildMoultCommand(
   const image = top
     .command('image')
     .description('build, test, list and remove machine images')
-    .addHelpText('after', exampleText('moult', 'image', 'prune --dry-run'))
-    .exitOverride();
+    .addHelpText('after', exampleText('moult', 'image', 'prune --dry-run'));
   addImageCommands(image);
   addImageCheckCommand(image, flags, ended);
   const report = top
     .command('report')
     .description('show and compare reports of rehearsals and upgrades')
-    .addHelpText('after', exampleText('moult', 'report', 'open report.json'))
-    .exitOverride();
+    .addHelpText('after', exampleText('moult', 'report', 'open report.json'));
   reportCommands(report, ended);
   adoptCommand(top, flags);
   addServiceCommands(top, flags, ended);
   addSnapshotCommands(top, flags);
-  const cluster = top.command('cluster').description('upgrade an adopted cluster').exitOverride();
+  const cluster = top.command('cluster').description('upgrade an adopted cluster');
   addClusterCommands(cluster, flags, ended);
-  for (const sub of [...image.commands, ...report.commands, ...cluster.commands]) sub.exitOverride();
   return top;
 }

@@ -14,13 +14,12 @@ export async function openReport(
   path: string,
   { browser }: { readonly browser: boolean },
   print: (text: string) => void = printText,
-): Promise<ExitCode> {
+): Promise<void> {
   const page = resolve(path.replace(/(\.json)?$/, '.html'));
   await writeFile(page, renderHtml(await readReport(path)));
   print(`${page}\n`);
   recordResult({ html: page });
   if (browser) await openInBrowser(page);
-  return 0;
 }
 
 /** Compares two reports, and writes an HTML page if `html` names one. Returns 2 if they differ. */
@@ -39,8 +38,8 @@ export async function compareReports(
 
 async function readReport(path: string): Promise<RunReport> {
   const parsed = await loadReport(path).catch((error: unknown) => {
-    throw CommandFailed.of('invalid-input', 1, `${path} cannot be read: ${errorMessage(error)}.`);
+    throw CommandFailed.ofInput(`${path} cannot be read: ${errorMessage(error)}.`);
   });
   if (parsed.kind === 'report') return parsed.report;
-  throw CommandFailed.of('invalid-input', 1, `${path} is not a report: ${parsed.because}`);
+  throw CommandFailed.ofInput(`${path} is not a report: ${parsed.because}`);
 }

@@ -4,6 +4,8 @@ import type { MoultInvocation } from './cluster-commands.js';
 import { exampleText } from './examples.js';
 import { eventsOption, resultOption } from './output-options.js';
 import { unusedYesOption } from './yes-option.js';
+import { createOption } from './create-option.js';
+import { buildCommand } from '@moult/operator/internal/catalogue';
 
 type Options = Readonly<Record<string, unknown>>;
 
@@ -32,7 +34,7 @@ export function addProjectCommands(
     )
     .action(async (service: string | undefined, options: Options) => {
       const { init } = await import('../project/init.js');
-      ended(await init({ ...inFolder(options), folder: process.cwd() }, service));
+      await init({ ...inFolder(options), folder: process.cwd() }, service);
     });
   const build = top
     .command('build')
@@ -40,10 +42,6 @@ export function addProjectCommands(
       'build and boot-test the images, pin them in moult.lock.json, and copy them to where they are needed; or build one from --base and --script',
     )
     .argument('[environment]', 'environment to build for; default: all')
-    .option('--refresh', 'rebuild an unchanged definition for security updates')
-    .addOption(
-      new Option('--locked', 'only copy pinned images; fail if an image is not pinned').conflicts('refresh'),
-    )
     .option('--cluster <name>', 'cluster to build for; default: all')
     .addOption(
       new Option(
@@ -55,11 +53,10 @@ export function addProjectCommands(
     .option('--name <name>', 'with --script: name of the image; default: custom')
     .option('--user <name>', "with --script: login user of the base image; default: its distribution's")
     .option('--root-size <GiB>', "with --script: size of the root volume; default: the base image's")
-    .option('--subnet <id>', 'subnet for the build instances; default: a subnet of the default VPC')
-    .option('--admit <cidr>', 'address block with SSH access to the build instances; default: this machine')
     .addOption(unusedYesOption)
     .addOption(resultOption)
     .addOption(eventsOption);
+  for (const option of buildCommand.options) build.addOption(createOption(option));
   withConfigFlags(build, ['cloud', 'region'])
     .addHelpText('after', exampleText('moult', 'build', '--refresh'))
     .action(async (environment: string | undefined, options: Options) => {
@@ -73,6 +70,6 @@ export function addProjectCommands(
     .addHelpText('after', exampleText('moult', 'list', '--json'))
     .action(async (options: Options) => {
       const { list } = await import('../project/list.js');
-      ended(await list(inFolder(options)));
+      await list(inFolder(options));
     });
 }

@@ -17,7 +17,7 @@ export function reportCommands(
     .addOption(resultOption)
     .action(async (path: string, flags: { browser: boolean }) => {
       const { openReport } = await work();
-      ended(await openReport(path, flags, print));
+      await openReport(path, flags, print);
     });
   program
     .command('diff <a> <b>')

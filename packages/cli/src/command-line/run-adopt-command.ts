@@ -7,8 +7,8 @@ import {
   checkBeforeMove,
   readTextFile,
   type Account,
-  withAccount,
-  hintsFor,
+  withAdoptedAccount,
+  adoptedHints,
   moveRootData,
   surveyCluster,
   readTerraformState,
@@ -41,9 +41,9 @@ export async function runAdoptCommand(
   const files = fileOptions(options);
   const state = await readTerraformStateFile(options.terraformState);
   const given = { ...options } as Readonly<Record<string, unknown>>;
-  const hints = hintsFor(name, { options: given, args, environment });
+  const hints = adoptedHints(name, { options: given, args, environment });
   const frontend = processFrontend();
-  return withAccount({ options: given, hints, environment, services, frontend }, async (account) => {
+  return withAdoptedAccount({ options: given, hints, environment, services, frontend }, async (account) => {
     const prompt = frontend.openPrompt(account.interrupts.first);
     // `--yes` does not skip these questions.
     const ask = prompt && ((question: string) => askYesOrNo(prompt, question));
@@ -59,7 +59,7 @@ export async function runAdoptCommand(
       },
     } as const;
     const confirm = (question: string): Promise<boolean> =>
-      confirmOnTerminal(question, { yes: options.yes === true, next: `${hints.again} --yes`, prompt });
+      confirmOnTerminal(question, { yes: options.yes === true, next: `${hints.again.text} --yes`, prompt });
     const adoption = { name, terraform: options.terraform ?? null, state, ask };
     let { terraform } = adoption;
     if (options.moveData === true) {
@@ -111,27 +111,19 @@ export function instanceSelection({
   ];
   const [first, second] = [instances, names, tag].filter((one) => one !== undefined);
   if (first === undefined || second !== undefined)
-    throw CommandFailed.of(
-      'invalid-input',
-      1,
-      'Select the instances with exactly one of --instances, --names or --tag.',
-    );
+    throw CommandFailed.ofInput('Select the instances with exactly one of --instances, --names or --tag.');
   if (tag !== undefined) {
     const [, key, value] = /^\s*([^=]+?)\s*=(.*)$/.exec(tag) ?? [];
     if (key === undefined || value === undefined)
-      throw CommandFailed.of('invalid-input', 1, `--tag: ${tag} is not a tag like Role=database.`);
+      throw CommandFailed.ofInput(`--tag: ${tag} is not a tag like Role=database.`);
     return { by: 'tag', key, value: value.trim() };
   }
   const named = list(first);
-  if (named.length === 0) throw CommandFailed.of('invalid-input', 1, 'The list of instances is empty.');
+  if (named.length === 0) throw CommandFailed.ofInput('The list of instances is empty.');
   if (instances === undefined) return { by: 'name', names: named };
   const wrong = named.find((id) => !/^i-[0-9a-z-]+$/.test(id));
   if (wrong === undefined) return { by: 'id', ids: named };
-  throw CommandFailed.of(
-    'invalid-input',
-    1,
-    `--instances: ${wrong} is not an instance id like i-0123456789abcdef0.`,
-  );
+  throw CommandFailed.ofInput(`--instances: ${wrong} is not an instance id like i-0123456789abcdef0.`);
 }
 
 /**
@@ -149,11 +141,7 @@ export function fileOptions({
   const paths = carry.map((text) => {
     const path = posix.normalize(text).replace(/\/$/, '');
     if (/^\/\P{Cc}{1,900}$/u.test(path)) return path;
-    throw CommandFailed.of(
-      'invalid-input',
-      1,
-      `--carry: ${text} is not an absolute path like /etc/ssl/node.`,
-    );
+    throw CommandFailed.ofInput(`--carry: ${text} is not an absolute path like /etc/ssl/node.`);
   });
   const unlessGiven = yesMissingPrograms === true ? 'programs' : 'unknown';
   return { files: yesMissingFiles === true ? 'given' : unlessGiven, carry: [...new Set(paths)] };
@@ -165,7 +153,7 @@ async function readTerraformStateFile(path: string | undefined): Promise<Terrafo
     return readTerraformState(await readTextFile(path, longestState));
   } catch (error) {
     const because = errorMessage(error);
-    throw CommandFailed.of('invalid-input', 1, `--terraform-state: ${because}.`);
+    throw CommandFailed.ofInput(`--terraform-state: ${because}.`);
   }
 }
 

@@ -21,7 +21,7 @@ export async function runBuildCommand(
   const invocation = { ...given, environment: commandEnvironment(given.environment) };
   const fromScript = scriptOptions.some((option) => option in given.options);
   if (fromScript && environment !== undefined)
-    throw CommandFailed.of('invalid-input', 1, 'A build from --base and --script takes no environment.');
+    throw CommandFailed.ofInput('A build from --base and --script takes no environment.');
   using interrupt = onInterrupt(say);
   const { signal } = interrupt;
   const frontend = processFrontend();

@@ -74,7 +74,7 @@ function refuseSwappedWords(
   if (typeof environment !== 'string' || isEnvironment(target)) return;
   const [name = '', ...rest] = args.toSpliced(args.indexOf(environment), 1);
   const next = ['npx moult', ...[name, environment, ...rest].map(shellWord)].join(' ');
-  throw CommandFailed.of('invalid-input', 1, `The environment comes before ${target}.`, next);
+  throw CommandFailed.ofInput(`The environment comes before ${target}.`, next);
 }
 
 /** Runs a command on the cluster of a ready-made release, and returns the exit code. */
@@ -121,11 +121,7 @@ async function readOptionFiles({ command, options }: ParsedCommand): Promise<obj
     const path = options[key];
     if (typeof path === 'string')
       texts[key] = await readTextFile(path, 1).catch((error: unknown) => {
-        throw CommandFailed.of(
-          'invalid-input',
-          1,
-          `${option.flags.replace(/ .*/, '')}: ${errorMessage(error)}`,
-        );
+        throw CommandFailed.ofInput(`${option.flags.replace(/ .*/, '')}: ${errorMessage(error)}`);
       });
   }
   return texts;

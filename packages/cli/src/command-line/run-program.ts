@@ -15,8 +15,8 @@ export async function runProgram(
   let code = 0;
   let output: JsonOutput | undefined;
   let short: Disposable | undefined;
-  const program = build((ended) => (code = ended)).exitOverride();
-  for (const sub of program.commands) sub.exitOverride();
+  const program = build((ended) => (code = ended));
+  overrideExits(program);
   program.hook('preAction', async (_, command) => {
     output = await startOutput(command, (option) => command.getOptionValue(option.attributeName()) === true);
     if (output !== undefined || !command.options.includes(verboseOption) || 'verbose' in command.opts())
@@ -64,4 +64,9 @@ function namedCommand(parent: Command, [first, ...rest]: readonly string[]): Com
 /** The names of a command and its groups, without the program's. */
 function pathOf(command: Command): readonly string[] {
   return command.parent === null ? [] : [...pathOf(command.parent), command.name()];
+}
+
+/** Makes Commander throw instead of ending the process. */
+function overrideExits(command: Command): void {
+  command.exitOverride().commands.forEach(overrideExits);
 }

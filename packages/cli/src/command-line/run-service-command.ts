@@ -13,7 +13,7 @@ import {
 } from '@moult/described-service/internal';
 import { descriptionAt } from '@moult/described-service/internal/files';
 import { terminalLine } from '@moult/image-builder/internal';
-import { findingLines, hintsFor, surveyCluster, withAccount } from '@moult/operator/internal';
+import { findingLines, adoptedHints, surveyCluster, withAdoptedAccount } from '@moult/operator/internal';
 import { reportOutcome } from '@moult/operator/internal/output';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import type { AdoptOptions } from './adopt-command.js';
@@ -59,9 +59,9 @@ export async function checkDescription(
   const service = describedService(loaded, (trace) => traces.set(trace.node, trace));
   const services = [{ name, load: () => Promise.resolve(service) }];
   const given = { ...options };
-  const hints = hintsFor(name, { options: given, args, environment });
+  const hints = adoptedHints(name, { options: given, args, environment });
   const frontend = processFrontend();
-  return withAccount({ options: given, hints, environment, services, frontend }, async (account) => {
+  return withAdoptedAccount({ options: given, hints, environment, services, frontend }, async (account) => {
     const login = { user: options.user ?? null, reachedAt: options.reachedAt, confirmKeys: null };
     const survey = await surveyCluster(account, {
       meant,
@@ -113,16 +113,14 @@ function printTraces(traces: readonly MemberTrace[], { full }: CheckOptions): re
 }
 
 /** Runs `moult service print`. */
-export async function printDescription(wanted: Wanted): Promise<ExitCode> {
+export async function printDescription(wanted: Wanted): Promise<void> {
   const hint = 'Only the descriptions that ship with Moult can be printed.';
   process.stdout.write(await inlineDescription(fileOf(wanted, hint)));
-  return 0;
 }
 
 /** Runs `moult service schema`. */
-export function printSchema(): ExitCode {
+export function printSchema(): void {
   printJson(descriptionJsonSchema());
-  return 0;
 }
 
 function fileOf(
@@ -133,9 +131,5 @@ function fileOf(
   const file = files.find((one) => one.name === service);
   if (file !== undefined) return file;
   const known = files.map((one) => one.name).join(', ');
-  throw CommandFailed.of(
-    'invalid-input',
-    1,
-    `There is no description of ${name}. Available: ${known}. ${hint}`,
-  );
+  throw CommandFailed.ofInput(`There is no description of ${name}. Available: ${known}. ${hint}`);
 }

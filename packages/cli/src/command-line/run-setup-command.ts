@@ -1,7 +1,7 @@
 import { commandEnvironment, variable } from '@moult/aws/internal';
 import { boundarySchema } from '@moult/cluster-stack/internal';
 import { setUpAccount, accessFrom } from '@moult/operator/internal';
-import { CommandFailed, type ExitCode } from '@moult/service';
+import { CommandFailed } from '@moult/service';
 import { cleanValue } from '@moult/service/internal';
 import { onSignals } from '../output/process-frontend.js';
 import { say, recordResult } from '../output/say.js';
@@ -13,16 +13,15 @@ export interface SetupOptions {
   readonly permissionsBoundary?: string;
 }
 
-/** Runs `infra-setup create` and returns its exit code. */
-export async function runSetupCommand(options: SetupOptions, given: NodeJS.ProcessEnv): Promise<ExitCode> {
+/** Runs `infra-setup create`. */
+export async function runSetupCommand(options: SetupOptions, given: NodeJS.ProcessEnv): Promise<void> {
   const environment = commandEnvironment(given);
   const [region, stateBucket, boundary] = [
     options.region,
     options.stateBucket,
     options.permissionsBoundary,
   ].map((value) => cleanValue(value ?? '') || undefined);
-  if (region === undefined)
-    throw CommandFailed.of('invalid-input', 1, 'region is not set: give --region or AWS_REGION.');
+  if (region === undefined) throw CommandFailed.ofInput('region is not set: give --region or AWS_REGION.');
   using interrupts = onSignals(say);
   const setup = await setUpAccount({
     cloud: accessFrom(environment, region),
@@ -34,15 +33,12 @@ export async function runSetupCommand(options: SetupOptions, given: NodeJS.Proce
     interrupts,
   });
   recordResult(setup);
-  return 0;
 }
 
 function boundaryOf(text: string): string {
   const { success, error } = boundarySchema.safeParse(text);
   if (success) return text;
-  throw CommandFailed.of(
-    'invalid-input',
-    1,
+  throw CommandFailed.ofInput(
     `--permissions-boundary or MOULT_PERMISSIONS_BOUNDARY: ${error.issues[0]?.message ?? text}.`,
   );
 }

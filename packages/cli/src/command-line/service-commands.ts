@@ -18,8 +18,7 @@ export function addServiceCommands(
   const service = program
     .command('service')
     .description('work with services that are described in a file NAME.moult.yaml')
-    .addHelpText('after', exampleText('moult', 'service', 'check NAME --tag Role=orders'))
-    .exitOverride();
+    .addHelpText('after', exampleText('moult', 'service', 'check NAME --tag Role=orders'));
   // The commands' implementation is loaded on demand, to keep `--help` fast.
   const work = (): Promise<typeof import('./run-service-command.js')> => import('./run-service-command.js');
   const check = service
@@ -52,19 +51,19 @@ export function addServiceCommands(
     .addHelpText('after', exampleText('moult service', 'init', 'NAME'))
     .action(async (name: string) => {
       const { initDescription } = await import('../project/init-description.js');
-      ended(await initDescription(name, process.cwd(), invocation.environment));
+      await initDescription(name, process.cwd(), invocation.environment);
     });
   service
     .command('print <service>')
     .description('print a built-in description, as a template for your own')
     .addHelpText('after', exampleText('moult service', 'print', 'NAME > NAME.moult.yaml'))
-    .action(async (name: string) =>
-      ended(await (await work()).printDescription({ name, files: shippedDescriptions() })),
+    .action(
+      async (name: string) => await (await work()).printDescription({ name, files: shippedDescriptions() }),
     );
   service
     .command('schema')
     .description('print the JSON Schema of descriptions, for editors')
     .addOption(alwaysJsonOption)
     .addHelpText('after', exampleText('moult service', 'schema', '> moult.schema.json'))
-    .action(async () => ended((await work()).printSchema()));
+    .action(async () => (await work()).printSchema());
 }

@@ -9,7 +9,7 @@ export async function runSetupProgram(
   args: readonly string[],
   given: NodeJS.ProcessEnv = process.env,
 ): Promise<number> {
-  return runProgram((ended) => {
+  return runProgram(() => {
     const top = new Command('infra-setup').description(
       'prepares an AWS account for clusters, once per region',
     );
@@ -35,7 +35,7 @@ export async function runSetupProgram(
       .action(async (options: SetupOptions) => {
         // The command's implementation is loaded on demand, to keep `--help` fast.
         const { runSetupCommand } = await import('./run-setup-command.js');
-        ended(await runSetupCommand(options, given));
+        await runSetupCommand(options, given);
       });
     return top;
   }, args);

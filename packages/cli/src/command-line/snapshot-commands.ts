@@ -10,18 +10,16 @@ export function addSnapshotCommands(program: Command, invocation: MoultInvocatio
     .command('snapshot')
     .description('decrypt a snapshot that an upgrade saved on this machine')
     .addHelpText('after', exampleText('moult', 'snapshot', 'decrypt FILE --out /tmp/plain.snap'))
-    .exitOverride()
     .command('decrypt <file>')
     .description("write a snapshot's content to a new file; the cluster need not exist")
     .requiredOption('--out <file>', 'the file to create')
-    .addOption(resultOption)
-    .exitOverride();
+    .addOption(resultOption);
   withConfigFlags(command, ['cloud', 'region', 'stateBucket', 'stateBucketOwner']).action(
     async (file: string, options: Readonly<Record<string, unknown>> & { readonly out: string }) => {
       // The command's implementation is loaded on demand, to keep `--help` fast.
-      const { decryptSnapshot, hintsFor } = await import('@moult/operator/internal');
+      const { decryptSnapshot, adoptedHints } = await import('@moult/operator/internal');
       const { processFrontend } = await import('../output/process-frontend.js');
-      const hints = hintsFor('CLUSTER', { ...invocation, options });
+      const hints = adoptedHints('CLUSTER', { ...invocation, options });
       await decryptSnapshot(
         { frontend: processFrontend(), ...invocation, options, hints },
         { file, out: options.out },

@@ -37,7 +37,7 @@ async function acceptsHostKey(answer: string | null): Promise<boolean> {
   const account = { say: () => undefined, interrupts: { first: signal } } as unknown as operator.Account;
   const decisions: boolean[] = [];
   vi.spyOn(prompts, 'openPrompt').mockReturnValue(answer === null ? null : () => Promise.resolve(answer));
-  vi.spyOn(operator, 'withAccount').mockImplementation((_, work) => work(account));
+  vi.spyOn(operator, 'withAdoptedAccount').mockImplementation((_, work) => work(account));
   vi.spyOn(operator, 'adopt').mockImplementation((_, { survey }) => survey() as never);
   vi.spyOn(operator, 'surveyCluster').mockImplementation(async (_, { login }) => {
     decisions.push((await login.confirmKeys?.(['kv-1: ssh-ed25519 SHA256:unknown'])) ?? false);

@@ -10,7 +10,8 @@ import type { OutputSummary } from '@moult/operator/internal/output';
 export const outcomeFileVariable = 'MOULT_OUTCOME_FILE';
 
 /** How a child process has ended. */
-export interface SavedOutcome extends OutputSummary {
+export interface SavedOutcome extends Omit<OutputSummary, 'next'> {
+  readonly next: string | null;
   /** The path of its HTML report. */
   readonly report: string | null;
 }

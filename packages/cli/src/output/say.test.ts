@@ -7,7 +7,6 @@ test('a recorder receives the results of the front end until it is disposed', ()
   const ignore = () => undefined;
   const recording = recordOutput({
     onMessage: ignore,
-    onFailure: ignore,
     onEvent: ignore,
     onData: (one) => data.push(one),
   });

@@ -10,7 +10,6 @@ import {
 /** Collects what a command prints and returns, for `--json` and `--events`. */
 export interface OutputRecorder {
   readonly onMessage: (line: string) => void;
-  readonly onFailure: (message: string) => void;
   readonly onOutcome?: (outcome: OutputSummary) => void;
   readonly onData: (data: unknown) => void;
   readonly onEvent: (event: RunEvent) => void;
@@ -73,11 +72,6 @@ function isReserved(): boolean {
 /** Adds an object's fields to the `data` of the `--json` result, if there is one. Lists of the same name are concatenated. */
 export function recordResult(data: unknown): void {
   recorder?.onData(data);
-}
-
-/** Sets the `message` of the `--json` result, if there is one. Without this call, the result uses the last printed message. */
-export function recordFailure(message: string): void {
-  recorder?.onFailure(message);
 }
 
 /** Adds reason codes, a message and the next command to the `--json` result, if there is one. */

@@ -71,7 +71,7 @@ export function toClusterError(cause: unknown): ClusterError {
 
 /** Calls a program's listener at once, and passes its exception or rejection to `fail`. */
 export function notifyListener(listener: () => unknown, fail: (error: unknown) => void): void {
-  new Promise((done) => done(listener())).catch(fail);
+  Promise.try(listener).catch(fail);
 }
 
 /** The variables that together select the AWS credentials. */

@@ -2,27 +2,27 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { variable } from '@moult/aws/internal';
 import { descriptionsIn, locateSkeleton, shippedDescriptions } from '@moult/described-service/internal/files';
-import { CommandFailed, type ExitCode } from '@moult/service';
+import { CommandFailed } from '@moult/service';
 import { builtInServices } from '../built-in.js';
 import { say, recordResult, sayOutcome } from '../output/say.js';
+import { describeStep } from '@moult/service/internal';
 
 /** Runs `moult service init`: writes `NAME.moult.yaml` into a folder, unless that service has a description there. */
 export async function initDescription(
   given: string,
   folder: string,
   environment: Readonly<Record<string, string | undefined>>,
-): Promise<ExitCode> {
+): Promise<void> {
   const name = given.toLowerCase().replace(/\.moult\.ya?ml$/, '');
   const refusal = findRefusal(name, folder);
-  if (refusal !== null) throw CommandFailed.of('invalid-input', 1, refusal);
+  if (refusal !== null) throw CommandFailed.ofInput(refusal);
   const file = `${name}.moult.yaml`;
   const skeleton = await readFile(locateSkeleton(), 'utf8');
   await writeFile(join(folder, file), skeleton.replaceAll('SERVICE_NAME', name), { flag: 'wx' });
   say(`wrote ${file}; replace its example values`);
   recordResult({ files: [file] });
   const moult = variable(environment, 'MOULT_COMMAND') ?? 'npx moult';
-  sayOutcome({ lines: [], next: `${moult} service check ${name}` });
-  return 0;
+  sayOutcome({ lines: [], next: describeStep(`${moult} service check ${name}`) });
 }
 
 function findRefusal(name: string, folder: string): string | null {

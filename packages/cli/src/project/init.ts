@@ -11,10 +11,11 @@ import {
   loadClusters,
 } from '@moult/operator/internal';
 import { findNearest } from '@moult/operator/internal/catalogue';
-import { CommandFailed, type ExitCode } from '@moult/service';
+import { CommandFailed } from '@moult/service';
 import { githubFiles } from './github-workflows.js';
 import { packageManagerOf } from './package-manager.js';
 import { say, recordResult, sayOutcome } from '../output/say.js';
+import { describeStep } from '@moult/service/internal';
 
 interface InitOptions {
   readonly name?: string;
@@ -26,7 +27,7 @@ interface InitOptions {
 const packages = ['@moult/moult', '@moult/source', '@moult/cli'] as const;
 
 /** Writes a configuration file for a service, CI workflows, or both. If one of the files exists, it writes none. */
-export async function init(invocation: DefinedInvocation, service: string | undefined): Promise<ExitCode> {
+export async function init(invocation: DefinedInvocation, service: string | undefined): Promise<void> {
   const { folder } = invocation;
   const { ci }: InitOptions = invocation.options;
   const added =
@@ -40,7 +41,7 @@ export async function init(invocation: DefinedInvocation, service: string | unde
     const sentences = existing.map(
       (path) => `${path} already exists. Edit it, or move it away. Nothing was written.`,
     );
-    throw CommandFailed.of('invalid-input', 1, sentences);
+    throw CommandFailed.ofInput(sentences);
   }
   ignoreFolder(join(folder, '.moult'));
   for (const [path, text] of Object.entries(files)) {
@@ -52,9 +53,8 @@ export async function init(invocation: DefinedInvocation, service: string | unde
   if (service !== undefined)
     sayOutcome({
       lines: [],
-      next: `${variable(invocation.environment, 'MOULT_COMMAND') ?? 'npx moult'} rehearse`,
+      next: describeStep(`${variable(invocation.environment, 'MOULT_COMMAND') ?? 'npx moult'} rehearse`),
     });
-  return 0;
 }
 
 /** The project's environments. Empty if its configuration is missing or invalid, because the workflows may be written first. */
@@ -74,9 +74,7 @@ async function buildDefinition(
   const { name, serviceVersion }: InitOptions = invocation.options;
   const entry = invocation.services.find((one) => one.name === given?.toLowerCase());
   if (entry?.images === undefined)
-    throw CommandFailed.of(
-      'invalid-input',
-      1,
+    throw CommandFailed.ofInput(
       explainService(given ?? '', entry !== undefined, await listCreatable(invocation)),
     );
   const region = variable(invocation.environment, 'AWS_REGION');

@@ -6,7 +6,7 @@ import {
   parseChecks,
   selectClusters,
 } from '@moult/operator/internal';
-import { CommandFailed, type ExitCode } from '@moult/service';
+import { CommandFailed } from '@moult/service';
 import { printJson } from '../output/say.js';
 
 /** One cluster in one environment, as `list --json` prints it. */
@@ -23,7 +23,7 @@ interface ListEntry {
 }
 
 /** Validates the configuration file, and prints each cluster in each environment. */
-export async function list(invocation: DefinedInvocation): Promise<ExitCode> {
+export async function list(invocation: DefinedInvocation): Promise<void> {
   const entries: ListEntry[] = [];
   for (const written of selectClusters(await loadClusters(invocation.folder), {})) {
     for (const environment of Object.keys(written.environments)) {
@@ -47,7 +47,6 @@ export async function list(invocation: DefinedInvocation): Promise<ExitCode> {
   }
   if (invocation.options['json'] === true) printJson(entries);
   else process.stdout.write(`${columnLines([heading, ...entries.map(rowOf)]).join('\n')}\n`);
-  return 0;
 }
 
 /** Validates `checks`, which loading a definition does not, so that a mistake in them never blocks a repair. `where` names the environment. */

@@ -35,7 +35,7 @@ export function replaceAuthority(afterDeletionMs: number = deletedMs): Rotation 
           `These applications have certificates from the CA that the next stage stops trusting, and would be locked out: ${[first, ...more].join(', ')}.`,
           'Run access issue for each, and restart the application and its agent with the new files. For one that no longer exists, run access end. Moult cannot see which files an application uses.',
         ],
-        place.typed?.other('access', `issue ${first}`),
+        place.suggest?.('access', `issue ${first}`),
       );
     },
     write: async (secrets, step, place) => {

@@ -1,3 +1,4 @@
+import { describeStep } from '@moult/service/internal';
 import type { AccessContext, RotationContext } from '@moult/service';
 import { expect, test } from 'vitest';
 import { cluster, issue } from '../test-support/fake-acl-cluster.js';
@@ -18,7 +19,13 @@ const hints = {
 };
 
 function toContext(place: AccessContext, more: Partial<RotationContext> = {}): RotationContext {
-  return { ...place, operators: () => Promise.resolve(place.operators), typed: hints, ...more };
+  return {
+    ...place,
+    operators: () => Promise.resolve(place.operators),
+    typed: hints,
+    suggest: (command: string, args?: string) => describeStep(hints.other(command, args)),
+    ...more,
+  };
 }
 
 test('the new key is not used until applications are ready, and the pause names the agents that are shut down', async () => {

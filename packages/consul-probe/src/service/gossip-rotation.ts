@@ -52,7 +52,7 @@ export const gossipRotation: Rotation = {
  */
 async function requireReadyApplications(
   members: readonly GossipMember[],
-  { applications, operators, typed }: RotationContext,
+  { applications, operators, typed, suggest }: RotationContext,
 ): Promise<void> {
   const store = applications === 'ready' ? undefined : await operators?.();
   const issued = store === undefined ? [] : await listApplications(store);
@@ -72,7 +72,7 @@ async function requireReadyApplications(
           ]),
       'Moult cannot see which files new instances get: run the next command only when all get the new ones.',
     ],
-    typed?.other('renew-certificates', '--applications-ready'),
+    suggest?.('renew-certificates', '--applications-ready'),
   );
 }
 

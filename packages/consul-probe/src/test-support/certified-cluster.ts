@@ -1,4 +1,5 @@
 import { X509Certificate } from 'node:crypto';
+import { describeStep } from '@moult/service/internal';
 import { type SecretStore, CommandFailed, type RotationContext, type Rotation } from '@moult/service';
 import { consulAccess } from '../access/consul-access.js';
 import { readAuthority } from '@moult/member-probe/internal/certificates';
@@ -117,6 +118,7 @@ export class CertifiedCluster {
       description,
       now,
       typed: hints,
+      suggest: (command: string, args?: string) => describeStep(hints.other(command, args)),
       operators: () => Promise.resolve(operators),
     } as unknown as RotationContext;
   }

@@ -1,10 +1,12 @@
+import { once } from 'node:events';
 import { createServer, type ServerHttp2Stream } from 'node:http2';
+import { type AddressInfo, connect } from 'node:net';
 import { duplexPair } from 'node:stream';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { callGrpc } from './grpc-call.js';
 import type { GrpcAnswer } from './transport.js';
 
-/** Makes one gRPC call to an HTTP/2 server over an in-memory stream. */
+/** Makes one gRPC call to an HTTP/2 server over a stream that is no socket, as an SSH channel is none. */
 async function calling(answer: (stream: ServerHttp2Stream, asked: Buffer) => void): Promise<GrpcAnswer> {
   const server = createServer();
   server.on('stream', (stream: ServerHttp2Stream) => {
@@ -14,7 +16,14 @@ async function calling(answer: (stream: ServerHttp2Stream, asked: Buffer) => voi
     stream.on('end', () => answer(stream, Buffer.concat(chunks)));
   });
   const [ours, theirs] = duplexPair();
-  server.emit('connection', theirs);
+  // The server gets a real socket: on any other stream, Node.js fails an assertion if it sends trailers after the client has left.
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const socket = connect((server.address() as AddressInfo).port, '127.0.0.1').on('error', () => undefined);
+  socket.pipe(theirs).pipe(socket);
+  onTestFinished(() => {
+    socket.destroy();
+    server.close();
+  });
   const { signal } = new AbortController();
   const path = '/etcdserverpb.Maintenance/HashKV';
   return callGrpc(

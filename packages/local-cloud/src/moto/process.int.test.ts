@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { existsSync, realpathSync } from 'node:fs';
+import { existsSync, globSync, realpathSync } from 'node:fs';
 import { chmod, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
@@ -22,8 +22,12 @@ async function pythonWithMoto(): Promise<string> {
     join(findOwnEnvironment(process.env), 'bin'),
     ...servers.map((file) => dirname(realpathSync(file))),
   ];
-  for (const folder of new Set([...environments, ...path])) {
-    const asked = run(join(folder, 'python3'), ['-c', 'import moto.server, sys; print(sys.executable)']);
+  // A version manager offers the Pythons that are not the default under names such as `python3.11`.
+  const pythons = [...new Set([...environments, ...path])].flatMap((folder) =>
+    globSync(join(folder, 'python3{,.[0-9][0-9]}')),
+  );
+  for (const python of pythons) {
+    const asked = run(python, ['-c', 'import moto.server, sys; print(sys.executable)']);
     const found = await asked.then(
       ({ stdout }) => stdout.trim(),
       (cause: unknown) => void refused.push(String(cause)),

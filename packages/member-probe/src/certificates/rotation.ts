@@ -36,7 +36,7 @@ export function createAuthorityRotation(summary: string, write: Rotation['write'
 }
 
 function rotationBlocker(folder: string, step: RotationStep, place: RotationContext): CommandFailed | null {
-  const { applications, typed } = place;
+  const { applications, suggest } = place;
   const file = `${folder}-outputs/authority`;
   if (step.from === 'both-trusted' && step.to === 'new-certificates' && applications !== 'ready')
     return CommandFailed.of(
@@ -46,7 +46,7 @@ function rotationBlocker(folder: string, step: RotationStep, place: RotationCont
         'Applications that trust only the old CA would be locked out in the next stage.',
         `Give each of them the new ca.pem, with both CAs, from the SSM parameter ${file}. Moult cannot see which file an application uses: run the next command only when all of them use the new one.`,
       ],
-      typed?.other('renew-certificates', '--applications-ready'),
+      suggest?.('renew-certificates', '--applications-ready'),
     );
   // Refuse a rollback once the nodes trust only the new CA. From then on the `outputs` command publishes only that CA, so applications may
   // no longer trust the old one.
@@ -55,7 +55,7 @@ function rotationBlocker(folder: string, step: RotationStep, place: RotationCont
       'too-late-to-undo',
       4,
       'The last stage has begun, and applications may trust only the new CA, so the rotation cannot be undone.',
-      typed?.other('renew-certificates'),
+      suggest?.('renew-certificates'),
     );
   return null;
 }

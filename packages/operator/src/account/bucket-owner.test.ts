@@ -5,7 +5,7 @@ import { PutObjectCommand } from '@aws-sdk/client-s3';
 import { newClients } from '@moult/aws';
 import type { ClientOptions } from '@moult/aws/internal';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { withAccount } from '../adopted/cluster/account.js';
+import { withAdoptedAccount } from '../adopted/cluster/account.js';
 import { neverInterrupted } from '../messages/interrupts.js';
 import { runPreflightChecks } from '../commands/preflight/run.js';
 import { setUpAccount } from '../commands/setup/setup.js';
@@ -90,7 +90,7 @@ async function writeAsAdopted(cloud: CloudAccess, settings: object = {}): Promis
   vi.spyOn(commandSetup, 'withCloud').mockImplementation((_, work) => work(cloud, neverInterrupted()));
   const options = { region: 'eu-central-1', stateBucket: 'state', ...settings };
   const { hints } = recordedSession().session;
-  await withAccount(
+  await withAdoptedAccount(
     { options, hints, environment: {}, services: [], frontend: createTestFrontend() },
     async ({ clients }) => {
       await clients.s3.send(write());

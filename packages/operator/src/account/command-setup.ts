@@ -9,7 +9,6 @@ import type { CommandHints } from '../messages/command-hints.js';
 import type { CloudAccess } from './cloud-access.js';
 import { selectCloud } from './cloud-for.js';
 import { withKnownExpiry } from './credentials-expiry.js';
-import { withNext } from './with-next.js';
 
 /** The sources of a command's settings, apart from the configuration file. */
 interface SettingSources {
@@ -20,12 +19,10 @@ interface SettingSources {
   readonly folder?: string;
 }
 
-/** Merges flags, variables and this folder's configuration file. Throws {@link CommandFailed} (1) with every problem. */
-export async function readConfig(sources: SettingSources): Promise<Config> {
-  return (await readSettings(sources)).config;
-}
-
-/** Like {@link readConfig}, but also returns the unvalidated `checks` setting, which can only be set in the configuration file. */
+/**
+ * Merges flags, variables and this folder's configuration file. Only the file can set `checks`, which is not validated yet.
+ * @throws {CommandFailed} (1) with every problem.
+ */
 export async function readSettings({
   options,
   environment,
@@ -39,7 +36,7 @@ export async function readSettings({
   const file = { name, values };
   const merged = mergeConfig({ flags: { ...configFlags(options), ...fixed }, environment, file });
   if (merged.kind === 'config') return { config: merged.config, checks };
-  throw CommandFailed.of('invalid-input', 1, merged.problems);
+  throw CommandFailed.ofInput(merged.problems);
 }
 
 /** The inputs of a command up to its first AWS call. */
@@ -68,7 +65,13 @@ export async function withCloud<Value>(
     const cloud = start.credentials === undefined ? found : await askForExpiry(found, frontend, interrupts);
     return await work(cloud, interrupts);
   } catch (error) {
-    throw withNext(error, start.hints);
+    if (!(error instanceof Error && error.name === 'AbortError')) throw error;
+    throw CommandFailed.of(
+      'interrupted',
+      130,
+      `${error.message}; to resume, run the same command again.`,
+      start.hints.again,
+    );
   }
 }
 

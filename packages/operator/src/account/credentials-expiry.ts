@@ -1,6 +1,5 @@
-import { newClients } from '@moult/aws';
-import { closeClients } from '@moult/aws/internal';
 import type { CloudAccess } from './cloud-access.js';
+import { openClients } from './open-account.js';
 
 /** The input and output for the expiry prompt. */
 export interface ExpiryPrompt {
@@ -24,10 +23,9 @@ export async function withKnownExpiry(
   cloud: CloudAccess,
   { say, question, now }: ExpiryPrompt,
 ): Promise<CloudAccess> {
-  const clients = newClients(cloud.client);
+  using clients = openClients(cloud);
   // Missing credentials are reported by the first AWS request.
   const credentials = await clients.sts.config.credentials().catch(() => null);
-  closeClients(clients);
   if (credentials?.sessionToken === undefined || credentials.expiration !== undefined) return cloud;
   const warning = `${notKnown}; set AWS_CREDENTIAL_EXPIRATION, or refresh them before the run`;
   for (let asked = 0; question !== null && asked < questions; asked += 1) {

@@ -1,5 +1,6 @@
 import type { Held, Lease, LeaseAnswer } from '@moult/rolling-upgrade/internal';
 import { beforeEach, expect, test, vi } from 'vitest';
+import { describeStep } from '@moult/service/internal';
 import { type HeldLease, withLease } from './held-lease.js';
 
 const held: Held = { holder: 'ada', epoch: 1, until: 60_000 };
@@ -27,8 +28,8 @@ const who = {
   holder: 'ada',
   signal: new AbortController().signal,
   say: () => undefined,
-  again: 'npx @moult/infra-v2 upgrade',
-  statusCommand: 'npx @moult/infra-v2 status',
+  again: describeStep('npx @moult/infra-v2 upgrade'),
+  statusCommand: describeStep('npx @moult/infra-v2 status'),
   now: () => now,
 };
 
@@ -80,7 +81,7 @@ test("a process that slept past the lease's expiry removes nothing after a takeo
   await expect(withLease(lease({ renew: byGrace }), who, removeThree)).rejects.toMatchObject({
     exitCode: 3,
     message: 'grace took over; this command makes no further changes.',
-    next: who.statusCommand,
+    step: who.statusCommand,
   });
   expect(removed).toEqual(['instance']);
 });

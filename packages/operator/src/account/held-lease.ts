@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { clockText, dateTimeText, type Held, type Lease } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
+import type { NextStep } from '@moult/service/internal';
 import { heldSince, waitForStaleLease } from './stale-lease.js';
 
 /** The duration of a lease (ms), the same as the engine's. Another process can take over one minute after the holder dies. */
@@ -21,9 +22,9 @@ export interface LeaseHolder {
   readonly signal: AbortSignal;
   readonly say: (line: string) => void;
   /** The command to run again once the lease is free. */
-  readonly again: string;
+  readonly again: NextStep;
   /** The command that shows the cluster's state after the lease was lost. */
-  readonly statusCommand: string;
+  readonly statusCommand: NextStep;
   /** The current time (ms). The clock must keep advancing while the computer sleeps. */
   readonly now: () => number;
   /** The renewal interval (ms). Default: a third of the lease's duration. */

@@ -158,11 +158,7 @@ export async function checkBeforeMove(
 async function freeName({ clients, stateBucket, hints }: Account, text: string): Promise<string> {
   const parsed = clusterName.safeParse(text);
   if (!parsed.success)
-    throw CommandFailed.of(
-      'invalid-input',
-      1,
-      `${text}: ${parsed.error.issues[0]?.message ?? 'is not a valid name'}.`,
-    );
+    throw CommandFailed.ofInput(`${text}: ${parsed.error.issues[0]?.message ?? 'is not a valid name'}.`);
   if ((await readAdopted(clients.s3, stateBucket, parsed.data)) === null) return parsed.data;
   throw CommandFailed.of(
     'already-adopted',

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { hintsFor } from './adopted-command-hints.js';
+import { adoptedHints } from '../locate/hints.js';
 
-const hints = hintsFor('kv', {
+const hints = adoptedHints('kv', {
   options: { region: 'eu-west-1', identityFile: '/home/op/my keys/team', image: 'ami-1' },
   args: ['cluster', 'upgrade', 'kv', '--image', 'etcd 3.5 *'],
   environment: { MOULT_COMMAND: 'npx @moult/moult' },
@@ -15,6 +15,6 @@ test('the next command repeats the account options, and is quoted for the shell'
 });
 
 test('the launcher defaults to npx moult', () => {
-  const plain = hintsFor('kv', { options: {}, args: [], environment: {} });
+  const plain = adoptedHints('kv', { options: {}, args: [], environment: {} });
   expect(plain.other('status')).toBe('npx moult cluster status kv');
 });

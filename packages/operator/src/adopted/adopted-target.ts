@@ -149,7 +149,7 @@ export function adoptedDeployment(session: AdoptedSession): Deployment {
             name: cluster.name,
             cloud: account.cloud.kind,
             region: account.region,
-            command: account.hints.again,
+            command: account.hints.again.text,
             tools: [{ name: 'Node.js', version: process.versions.node }],
           }),
         ),

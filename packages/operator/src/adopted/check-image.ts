@@ -65,9 +65,7 @@ async function orderSnapshotOwnerFirst(
   const [found] = (await clients.ec2Reads.send(new DescribeSnapshotsCommand(which))).Snapshots ?? [];
   const node = cluster.nodes.find(({ volume }) => volume === found?.VolumeId);
   if (node === undefined || found?.State !== 'completed')
-    throw CommandFailed.of(
-      'invalid-input',
-      1,
+    throw CommandFailed.ofInput(
       `${snapshot} is not a completed snapshot of a data volume of ${cluster.name}.`,
     );
   return { ...cluster, nodes: [node, ...cluster.nodes.filter((other) => other !== node)] };

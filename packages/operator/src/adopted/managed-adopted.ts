@@ -179,9 +179,7 @@ async function resolveNamedTarget(
   { image, serviceVersion }: AdoptedOptions,
 ): Promise<RolloutTarget> {
   if (image === undefined)
-    throw CommandFailed.of(
-      'invalid-input',
-      1,
+    throw CommandFailed.ofInput(
       'The option --image is required: an AMI ID, an AMI name or an SSM parameter.',
     );
   return {

@@ -17,9 +17,10 @@ import { checkImage } from './check-image.js';
 import { chooseAdoptedImage } from './choose-image.js';
 import { listAdopted, type MemberNode } from './cluster/record.js';
 import { readRootHistory, rootHistoryKey } from './cluster/root-history.js';
-import { releaseAdopted } from './commands.js';
 import { runRecordsOf } from './managed-adopted.js';
 import { openPins } from './remembered-roots.js';
+import { runCommand } from '../testing/run-commands.js';
+import { releaseCommand } from '../commands/release/index.js';
 
 const blob = Buffer.concat([Buffer.from([0, 0, 0, 11]), Buffer.from('ssh-ed25519'), Buffer.alloc(36)]);
 const hostKeys = [{ type: 'ssh-ed25519', blob: blob.toString('base64') }];
@@ -48,7 +49,7 @@ async function createWorld() {
       await openPins(session.account, 'kv').pin(volume, hostKeys);
       if (snapshot !== undefined) ec2.Snapshots.push({ SnapshotId: snapshot, Tags });
     }
-    await releaseAdopted(session.account, session.cluster, 'keep');
+    await runCommand(releaseCommand, { account: session.account, cluster: session.cluster }, {});
   };
   /** Runs a command for one node, and aborts its run. */
   const abortEarly = async (command: () => Promise<unknown>): Promise<void> => {
@@ -249,7 +250,9 @@ test('release deletes no record while another command holds the lease', async ()
   const { session } = await createWorld();
   const records = runRecordsOf(session.account, session.cluster);
   await openLease(records, Date.now).acquire('grace', 60_000);
-  await expect(releaseAdopted(session.account, session.cluster, 'keep')).rejects.toMatchObject({
+  await expect(
+    runCommand(releaseCommand, { account: session.account, cluster: session.cluster }, {}),
+  ).rejects.toMatchObject({
     reasons: ['busy'],
   });
   expect(await openLease(records, Date.now).holder()).toBe('grace');

@@ -188,6 +188,6 @@ function linesToAdd(cluster: AdoptedCluster): readonly string[] {
 function trialFailureReason({ hints }: Account, error: unknown): string {
   const isDenied = error instanceof Error && error.name === 'UnauthorizedOperation';
   return isDenied
-    ? `the credentials may not start a trial machine (${hints.other('policy')} prints the permissions)`
+    ? `the credentials may not start a trial machine (${hints.other('policy').text} prints the permissions)`
     : errorMessage(error);
 }

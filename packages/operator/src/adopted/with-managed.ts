@@ -16,15 +16,8 @@ export async function withManagedAdopted<Value>(
   options: AdoptedOptions,
   work: (managed: ManagedCluster) => Promise<Value>,
 ): Promise<Value> {
-  const connections: AsyncDisposable[] = [];
-  const open = async (): ReturnType<typeof openAdopted> => {
-    const opened = await openAdopted(account, cluster);
-    connections.push(opened);
-    return opened;
-  };
-  try {
-    return await work(await readManagedAdopted({ account, cluster }, open, options));
-  } finally {
-    for (const opened of connections) await opened[Symbol.asyncDispose]();
-  }
+  await using connections = new AsyncDisposableStack();
+  const open = async (): ReturnType<typeof openAdopted> =>
+    connections.use(await openAdopted(account, cluster));
+  return await work(await readManagedAdopted({ account, cluster }, open, options));
 }

@@ -37,7 +37,7 @@ function addDecliningOption({ say, interrupts }: MemberSession, error: unknown):
   if (interrupts.first.aborted) return error;
   const advice = 'The backup has failed. To continue without one, repeat the command with --no-backup.';
   if (error instanceof CommandFailed)
-    return CommandFailed.of(error.reasons, error.exitCode, [...error.sentences, advice], error.next);
+    return CommandFailed.of(error.reasons, error.exitCode, [...error.sentences, advice], error.step);
   say(advice);
   return error;
 }

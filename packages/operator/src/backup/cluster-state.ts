@@ -28,13 +28,16 @@ export interface RespondingMember {
 
 /**
  * Returns the Terraform stack of a cluster that has instances.
- * @throws {CommandFailed} (4) if it has none.
+ * @throws {CommandFailed} (4) that suggests the command `next`, if it has none.
  */
-export async function readRunningStack(session: ClusterSession): Promise<ClusterDescription> {
+export async function readRunningStack(
+  session: ClusterSession,
+  next = 'status',
+): Promise<ClusterDescription> {
   const { situation, stack } = await readProvisioned(session);
   if (stack !== null && situation.kind !== 'no-machines') return stack;
   const because = `No cluster runs in ${clusterLabel(session.config)}.`;
-  throw CommandFailed.of('no-cluster', 4, because, session.hints.other('status'));
+  throw CommandFailed.of('no-cluster', 4, because, session.hints.other(next));
 }
 
 /** The original values of the service settings that a run has changed and not yet restored. Null if there are none. */

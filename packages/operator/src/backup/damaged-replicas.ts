@@ -26,7 +26,7 @@ export async function checkReplicas(
       (parts) =>
         parts.length === 0
           ? []
-          : `${name} has damaged data in ${parts.join(', ')}, and so has this backup. Rebuild the node, and take another: ${session.hints.other('replace', `${name} --rebuild`)}`,
+          : `${name} has damaged data in ${parts.join(', ')}, and so has this backup. Rebuild the node, and take another: ${session.hints.other('replace', `${name} --rebuild`).text}`,
       (error: unknown) => `the files of ${name} were not checked: ${errorMessage(error)}`,
     ),
   );

@@ -9,7 +9,7 @@ import {
 } from '@moult/member-probe/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
-import { type Account, type AccountInvocation, withAccount } from '../adopted/cluster/account.js';
+import { type Account, type AccountInvocation, withAdoptedAccount } from '../adopted/cluster/account.js';
 
 /** The operand and the option of `snapshot decrypt`. */
 export interface DecryptRequest {
@@ -25,18 +25,14 @@ export interface DecryptRequest {
 export async function decryptSnapshot(invocation: AccountInvocation, request: DecryptRequest): Promise<void> {
   const location = await readKeyLocation(request.file).catch((error: unknown) => {
     if (error instanceof CommandFailed) throw error;
-    throw CommandFailed.of('invalid-input', 1, `The snapshot cannot be read: ${errorMessage(error)}`);
+    throw CommandFailed.ofInput(`The snapshot cannot be read: ${errorMessage(error)}`);
   });
   if (location === null)
-    throw CommandFailed.of(
-      'invalid-input',
-      1,
-      `${request.file} is not encrypted, so you can use it as it is.`,
-    );
+    throw CommandFailed.ofInput(`${request.file} is not encrypted, so you can use it as it is.`);
   const options = { region: location.region, stateBucket: location.bucket, ...invocation.options };
-  return withAccount({ ...invocation, options }, async (account) => {
+  return withAdoptedAccount({ ...invocation, options }, async (account) => {
     await writeDecrypted(account, request).catch((error: unknown) => {
-      throw error instanceof SnapshotDamaged ? CommandFailed.of('invalid-input', 1, error.message) : error;
+      throw error instanceof SnapshotDamaged ? CommandFailed.ofInput(error.message) : error;
     });
   });
 }
@@ -56,7 +52,7 @@ async function writeDecrypted(account: Account, { file, out }: DecryptRequest): 
 /** Never replaces a file, and leaves none after a failure. */
 async function writeNewFile(path: string, snapshot: StoredFile, signal: AbortSignal): Promise<void> {
   await using target = await open(path, 'wx', 0o600).catch((error: unknown) => {
-    throw CommandFailed.of('invalid-input', 1, `--out: a new file cannot be created: ${errorMessage(error)}`);
+    throw CommandFailed.ofInput(`--out: a new file cannot be created: ${errorMessage(error)}`);
   });
   try {
     for await (const chunk of snapshot.bytes()) {

@@ -19,18 +19,12 @@ export function parsePointInTime(given: string, now: Date, flag = '--to'): strin
     .datetime({ offset: true })
     .safeParse(`${day}T${clock}:${seconds}${hours}:${minutes}`);
   if (data === undefined)
-    throw CommandFailed.of(
-      'invalid-input',
-      1,
+    throw CommandFailed.ofInput(
       `${flag} ${given} must be a date and time with its offset, like 2026-01-31T14:05:00Z or "2026-01-31 15:05:00.25+01".`,
     );
   const time = `${new Date(data).toISOString().slice(0, 19)}${fraction}Z`;
   if (Date.parse(time) <= now.getTime()) return time;
-  throw CommandFailed.of(
-    'invalid-input',
-    1,
-    `${flag} ${given} is in the future: it is ${now.toISOString()} now.`,
-  );
+  throw CommandFailed.ofInput(`${flag} ${given} is in the future: it is ${now.toISOString()} now.`);
 }
 
 /** Whether the source of a journaled restore is a point in time, and not the id of a backup. Pure. */

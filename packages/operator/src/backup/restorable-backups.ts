@@ -64,7 +64,7 @@ export async function assessBackups(
 
 /** The warning about a newest backup that cannot be restored. Pure. */
 export function describeUnrestorable({ hints }: AccountSession, { id, because }: UnrestorableBackup): string {
-  return `warning: the newest backup, ${id}, cannot be restored to this cluster. ${because} To take a new one: ${hints.other('backup')}`;
+  return `warning: the newest backup, ${id}, cannot be restored to this cluster. ${because} To take a new one: ${hints.other('backup').text}`;
 }
 
 /** Warns if the newest backup cannot be restored, also in the command's result. Never rejects. */
@@ -84,7 +84,7 @@ export async function warnOfOutdatedBackup(
   const { unrestorable } = await tryToAssess(session, planned);
   if (unrestorable === undefined) return;
   session.say(
-    `warning: with this definition, the newest backup, ${unrestorable.id}, cannot be restored. ${unrestorable.because} Once it is applied, take a new one: ${session.hints.other('backup')}`,
+    `warning: with this definition, the newest backup, ${unrestorable.id}, cannot be restored. ${unrestorable.because} Once it is applied, take a new one: ${session.hints.other('backup').text}`,
   );
 }
 

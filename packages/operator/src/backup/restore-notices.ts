@@ -29,10 +29,10 @@ export async function sayLostWrites(
     ({ upgradedTo }) => upgradedTo !== undefined,
   )?.manifest;
   if (newest !== undefined && Date.parse(newest.at) > Date.parse(manifest.at))
-    say(`A run took a newer copy, at ${newest.at}: ${hints.other('restore', newest.id)}`);
+    say(`A run took a newer copy, at ${newest.at}: ${hints.other('restore', newest.id).text}`);
   if (canRecover(release.service))
     say(
-      `If the quorum is lost but a member still has its data, keep that instead: ${hints.other('restore', '--from-survivor')}`,
+      `If the quorum is lost but a member still has its data, keep that instead: ${hints.other('restore', '--from-survivor').text}`,
     );
 }
 
@@ -99,14 +99,14 @@ export async function sayApplicationSteps(
   if (grants.length > 0) say(`applications: ${grants.map(({ name }) => name).join(', ')}`);
   if (isRegenerated || backup.environment !== config.environment) {
     say(
-      `This cluster has another CA than the backup's. Applications need its certificate, "authority" in: ${hints.other('outputs', '--json')}`,
+      `This cluster has another CA than the backup's. Applications need its certificate, "authority" in: ${hints.other('outputs', '--json').text}`,
     );
     for (const { name } of grants)
-      say(`Issue new credentials to ${name}: ${hints.other('access', `issue ${name}`)}`);
+      say(`Issue new credentials to ${name}: ${hints.other('access', `issue ${name}`).text}`);
   }
   if (grants.length > 0 && release.service.access?.logins === undefined)
     say(
-      `The restore brought back access that was revoked after the backup. Revoke it again: ${hints.other('access', 'end NAME')}`,
+      `The restore brought back access that was revoked after the backup. Revoke it again: ${hints.other('access', 'end NAME').text}`,
     );
 }
 

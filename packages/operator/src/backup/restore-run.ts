@@ -68,12 +68,12 @@ export async function runRestore(leased: LeasedSession, run: RestoreRun): Promis
 
 /** Turns a halt into a choice for the operator. It has no next command, because resuming would meet the same cause again. */
 function addChoices({ hints }: AccountSession, error: unknown): unknown {
-  if (!(error instanceof CommandFailed) || error.next !== hints.other('restore')) return error;
+  if (!(error instanceof CommandFailed) || error.next !== hints.other('restore').text) return error;
   return CommandFailed.of('restore-unfinished', 3, [
     error.message,
-    `Decide how to continue. Either remove the cause, and resume: ${hints.other('restore')}`,
+    `Decide how to continue. Either remove the cause, and resume: ${hints.other('restore').text}`,
     'It replaces an instance that you stop, and a data volume that you delete.',
-    `Or give up this source, and then restore another: ${hints.other('restore', '--abandon')}`,
+    `Or give up this source, and then restore another: ${hints.other('restore', '--abandon').text}`,
   ]);
 }
 

@@ -76,9 +76,7 @@ export async function restore(opened: ClusterSession, given: RestoreRequest): Pr
   const request = resolveTime(given, opened);
   const { id, from, fromSurvivor, confirm } = request;
   if (fromSurvivor === true && from !== undefined)
-    throw CommandFailed.of(
-      'invalid-input',
-      1,
+    throw CommandFailed.ofInput(
       '--from-survivor uses a member of this cluster, so it cannot be combined with --from.',
     );
   const session = assignCommand(opened, 'restore');
@@ -94,7 +92,7 @@ export async function restore(opened: ClusterSession, given: RestoreRequest): Pr
 function resolveTime({ to, ...request }: RestoreRequest, { now }: AccountSession): RestoreRequest {
   if (to === undefined) return request;
   if (request.id !== undefined || request.fromSurvivor === true)
-    throw CommandFailed.of('invalid-input', 1, '--to uses an archive: name no backup or survivor.');
+    throw CommandFailed.ofInput('--to uses an archive: name no backup or survivor.');
   return { ...request, id: parsePointInTime(to, now()) };
 }
 

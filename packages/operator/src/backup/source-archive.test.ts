@@ -2,7 +2,7 @@ import { PutObjectCommand } from '@aws-sdk/client-s3';
 import { allows, type PolicyDocument } from '@moult/aws/internal';
 import { type ArchiveSupport, type BackupSupport, requireCapability } from '@moult/service';
 import { expect, test, vi } from 'vitest';
-import { restoreDefined } from '../commands/restore/restore-defined.js';
+import { restoreDefined } from '../commands/restore/run.js';
 import { recordLoginEvent } from '../provisioned/logins/login-journal.js';
 import { archiveKey, openBackupKeys } from '../provisioned/stack/archive.js';
 import { ArchiveAccount } from '../testing/archive-account.js';

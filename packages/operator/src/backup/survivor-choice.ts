@@ -163,10 +163,12 @@ function chooseSurvivor(
       ? []
       : [`Backup ${ahead.id} loses fewer writes than any survivor that was read.`]),
     'Decide which source to use. No data has been replaced.',
-    ...(unread.length === 0 ? [] : [`  To read the survivors again: ${hints.other('restore')}`]),
-    `  To use a backup: ${hints.other('restore', '--abandon')}, then ${hints.other('restore', ahead?.id)}`,
+    ...(unread.length === 0 ? [] : [`  To read the survivors again: ${hints.other('restore').text}`]),
+    `  To use a backup: ${hints.other('restore', '--abandon').text}, then ${hints.other('restore', ahead?.id).text}`,
     ...(best === undefined
       ? []
-      : [`  To use ${best.member.name}: ${hints.other('restore', `--from-survivor ${best.member.name}`)}`]),
+      : [
+          `  To use ${best.member.name}: ${hints.other('restore', `--from-survivor ${best.member.name}`).text}`,
+        ]),
   ]);
 }

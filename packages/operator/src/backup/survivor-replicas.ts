@@ -21,11 +21,7 @@ export function planReplicaRecovery(
   node: string | undefined,
 ): SurvivorRecovery {
   if (node !== undefined)
-    throw CommandFailed.of(
-      'invalid-input',
-      1,
-      `${service.name} is recovered from all survivors, so name no node.`,
-    );
+    throw CommandFailed.ofInput(`${service.name} is recovered from all survivors, so name no node.`);
   const names = stack.nodes.map(({ name }) => name);
   const earlier = entry?.recovery ?? { survivors: names };
   if (hasStarted(entry)) return earlier;
@@ -40,10 +36,10 @@ export function planReplicaRecovery(
       'Most replicas may still have their data, so a repair would lose no write.',
       'Decide whether the data of several nodes is damaged. If so, snapshot and delete their volumes, and repeat this command.',
     ]);
-  const abandon = entry === null ? '' : `${hints.other('restore', '--abandon')}, then `;
+  const abandon = entry === null ? '' : `${hints.other('restore', '--abandon').text}, then `;
   throw CommandFailed.of('recovery-refused', 4, [
     'A part of the data has lost all its replicas.',
-    `Decide whether to replace all data with a backup: ${abandon}${hints.other('restore', 'ID')}`,
+    `Decide whether to replace all data with a backup: ${abandon}${hints.other('restore', 'ID').text}`,
   ]);
 }
 

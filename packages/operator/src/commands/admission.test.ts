@@ -1,5 +1,6 @@
 import { S3RestoreJournal } from '@moult/aws/internal';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { describeStep } from '@moult/service/internal';
 import { admissionTable, operationKinds } from '../state/admit.js';
 import { openLease } from '../state/lease.js';
 import { clusterRecords, listRecords } from '../state/records.js';
@@ -183,7 +184,10 @@ test('with expired certificates during a resize, status advises a command that t
   };
   operator.edit({ nodes: 5 });
   await operator.run('apply');
-  vi.spyOn(expiry, 'adviseExpiry').mockResolvedValue({ problems: ['expired'], next: 'renew-certificates' });
+  vi.spyOn(expiry, 'adviseExpiry').mockResolvedValue({
+    problems: ['expired'],
+    next: describeStep('renew-certificates'),
+  });
   expect((await operator.run('status')).status).toMatchObject({
     repair: { next: expect.stringContaining(' abort ') as string },
   });

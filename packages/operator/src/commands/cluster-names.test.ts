@@ -9,11 +9,11 @@ import type { AwsAnswers } from '../testing/aws-clients.js';
 import { fakeTerraform } from '../testing/fake-terraform.js';
 import { clusterTags, type RecordedSession, recordedSession } from '../testing/recorded-session.js';
 import { refuseOtherService } from '../provisioned/session/cluster-owner.js';
-import { selectHintOptions } from '../provisioned/session/hint-options.js';
 import { locateByRelease } from '../locate/by-release.js';
 import { applyStack } from '../provisioned/rollout/apply-stack.js';
 import { storesOf } from '../provisioned/session/cluster-session.js';
 import { destroy, admitStep } from '../testing/run-commands.js';
+import { selectHintOptions } from '../locate/hints.js';
 
 const record = 'moult/prod/orders/service';
 const orders = { environment: 'prod', cluster: 'orders' };
@@ -61,7 +61,7 @@ test('the longest name fits the limits of IAM and of tags', () => {
 test('printed commands repeat the name, from a flag or from a variable', () => {
   const hint = (options: Record<string, string>): string => {
     const flags = selectHintOptions({ args: [], environment: { MOULT_CLUSTER: 'billing' }, options });
-    return commandHints('infra-v1', 'create', 'bin', flags).other('destroy');
+    return commandHints('infra-v1', 'create', 'bin', flags).other('destroy').text;
   };
   expect(hint({ cluster: 'orders' })).toBe('npx infra-v1 destroy --cluster orders');
   expect(hint({})).toBe('MOULT_CLUSTER=billing npx infra-v1 destroy');

@@ -146,7 +146,7 @@ function createReadMethods(
       await run(connectCommand, {
         ...options,
         use: async (variables, signal) => {
-          outcome = (async () => use(variables, signal))();
+          outcome = Promise.try(use, variables, signal);
           await Promise.allSettled([outcome]);
         },
       });

@@ -6,6 +6,7 @@ import type { ClusterSession, CommandSession } from '../provisioned/session/clus
 import type { SessionOptions } from '../provisioned/session/open-session.js';
 import type { Confirm } from '../rollout/confirm-write-loss.js';
 import type { OperationCommand } from '../state/operation.js';
+import type { LossOptions, RolloutOptions } from './api.js';
 
 /** How the command line names a cluster: `moult COMMAND ENV`, `RELEASE COMMAND`, or `moult cluster COMMAND NAME`. */
 export type Spelling = 'adopted' | 'defined' | 'release';
@@ -26,14 +27,7 @@ export interface OptionDeclaration {
 }
 
 /** The options of a request that every run obeys. */
-export interface RunOptions {
-  /** Whether a test key is written while nodes are replaced. */
-  readonly writes?: boolean | undefined;
-  /** The names of the state that may be lost. */
-  readonly acceptLoss?: readonly string[] | undefined;
-  /** The names of the data that may be unavailable while a node is stopped. */
-  readonly acceptDowntime?: readonly string[] | undefined;
-}
+export type RunOptions = Omit<LossOptions & RolloutOptions, 'signal'>;
 
 /** The part of a command that help, completion and the parser need. Loading it loads no AWS client. */
 export interface Declaration extends StartTraits {

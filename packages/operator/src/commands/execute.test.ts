@@ -1,5 +1,6 @@
 import { CommandFailed } from '@moult/service';
 import { expect, test, vi } from 'vitest';
+import { describeStep, type NextStep } from '@moult/service/internal';
 import { locateByDefinition, type ThrowawayAccess } from '../locate/by-definition.js';
 import { onAbort } from '../messages/interrupts.js';
 import { CommandStopped } from '../messages/outcome.js';
@@ -38,7 +39,7 @@ test('a run that stops rejects with its reasons, its next step and its report', 
   const reports = [{ run: 'r', json: 'report.json', html: 'report.html' }];
   const command = implement((cluster, _, frontend) => {
     frontend.onResult({ reports });
-    throw createRunStop(cluster, { kind: 'paused', because: 'lunch\nreason: busy' }, '');
+    throw createRunStop(cluster, { kind: 'paused', because: 'lunch\nreason: busy' }, describeStep(''));
   });
   await expect(execute(command, {}, caller)).rejects.toMatchObject({
     name: 'ClusterError',
@@ -61,7 +62,7 @@ test('a refusal names the command of a defined cluster, not that of a release', 
 });
 
 test('a next step has its operands and flags, and no command if it is for another environment', async () => {
-  const refuse = (suggest: (hints: CommandHints) => string) => {
+  const refuse = (suggest: (hints: CommandHints) => NextStep) => {
     const { load } = implement(({ hints }) =>
       Promise.reject(CommandFailed.of('busy', 4, 'Refused.', suggest(hints))),
     );

@@ -12,7 +12,6 @@ import {
 import type { Frontend } from '../messages/frontend.js';
 import type { Interrupts } from '../messages/interrupts.js';
 import { CommandStopped, reportOutcome, stopCodes } from '../messages/outcome.js';
-import type { CommandHints } from '../messages/command-hints.js';
 import { ClusterError } from './api.js';
 import {
   type Command,
@@ -67,19 +66,17 @@ export async function execute<Request extends object, Result>(
     caller.openFrontend(AbortSignal.any([signal, failed.signal]), (error) => failed.abort(error)),
   );
   const words = formatWords(command, request);
-  let hints: CommandHints | undefined;
-  const findStep = (text: string | null): NextStep | null => {
-    if (text === null) return null;
-    const [name = null, ...args] = (text === hints?.again ? words : hints?.steps?.get(text)) ?? [];
-    return { command: name, args, text };
-  };
+  let again: NextStep | undefined;
+  // Only the request says which command and arguments repeat it.
+  const findStep = (step: NextStep | null): NextStep | null =>
+    step === again ? { ...step, command: command.name, args: words.slice(1) } : step;
   try {
     if (signal.aborted)
       throw CommandFailed.of('interrupted', 130, `${command.name} was cancelled before it began.`);
     const implementation = await command.load();
     implementation.checkRequest?.(request);
     const located = await caller.locate(command, words);
-    hints = located.hints;
+    again = located.hints.again;
     const result = await openAndRun({ ...command, ...implementation }, request, {
       located,
       caller,
@@ -101,10 +98,10 @@ export async function execute<Request extends object, Result>(
       };
       throw new ClusterError(terminalLine(message ?? `${command.name} did not finish.`), failure);
     }
-    const { message, reasons, exitCode, next = null } = toFailure(cause);
+    const { message, reasons, exitCode, step = null } = toFailure(cause);
     throw new ClusterError(
       message,
-      { reasons, exitCode, next: findStep(next), result: output.changes },
+      { reasons, exitCode, next: findStep(step), result: output.changes },
       { cause },
     );
   }
@@ -125,7 +122,7 @@ function openAndRun<Request extends RunOptions, Result>(
   const describe = ({ first: signal }: Interrupts) => ({
     definition,
     variables,
-    confirm: (question: string) => caller.confirm(question, { next: `${hints.again} --yes`, signal }),
+    confirm: (question: string) => caller.confirm(question, { next: `${hints.again.text} --yes`, signal }),
   });
   const { runAdopted, runInAccount } = command;
   const start = { ...command, frontend };

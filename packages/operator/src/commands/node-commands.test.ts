@@ -11,7 +11,7 @@ function createAccess(up: readonly string[], code = 0): NodeAccess {
     advice: ['Advice.'],
     say: () => undefined,
     signal: new AbortController().signal,
-    withSession: (node, use) => {
+    withLogin: (node, use) => {
       const stream: SshSession['stream'] = async (_, { onOutput }) => {
         for (const byte of Buffer.from(`é ${node}\n`)) await onOutput?.(Uint8Array.of(byte), 'stdout');
         return { kind: 'exited', code };
@@ -44,7 +44,7 @@ test('--exclude omits the lines of one program, and not those that mention it', 
     await onOutput?.(Buffer.from(`${all.join('\n')}\n`), 'stdout');
     return { kind: 'exited', code: 0 };
   };
-  const access: NodeAccess = { ...createAccess([]), withSession: (_, use) => use({ stream } as SshSession) };
+  const access: NodeAccess = { ...createAccess([]), withLogin: (_, use) => use({ stream } as SshSession) };
   const lines: string[] = [];
   await readLogs(access, (line) => lines.push(line), { node: 'kv-1', exclude: 'Store' });
   expect(lines).toEqual(all.slice(1));

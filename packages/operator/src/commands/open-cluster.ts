@@ -1,16 +1,19 @@
-import { withAccount } from '../adopted/cluster/account.js';
+import { CommandFailed } from '@moult/service';
+import { withAdoptedAccount, type Account } from '../adopted/cluster/account.js';
 import { withSavedRoute } from '../adopted/cluster/saved-route.js';
-import { readAdoptedCluster } from '../adopted/commands.js';
 import type { Adopted } from '../adopted/with-managed.js';
 import { requireAdoptedAs } from './apply/adopted-change.js';
 import { withChecksOf, withDefinedChecks } from '../locate/adopted-guard.js';
 import { prepareSession } from './prepare-session.js';
 import type { Frontend } from '../messages/frontend.js';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
-import type { SessionOptions } from '../provisioned/session/open-session.js';
-import { withOpenSession, withStartedCommand } from '../provisioned/session/start-command.js';
+import { type SessionOptions, openSession } from '../provisioned/session/open-session.js';
 import type { LocatedAdopted, LocatedProvisioned, StartTraits } from '../locate/located-cluster.js';
 import type { RunOptions } from './command.js';
+import { withCloud } from '../account/command-setup.js';
+import { TerraformFailed } from '../provisioned/terraform/terraform.js';
+import { toFailure } from './to-failure.js';
+import { type AdoptedCluster, readAdopted, listAdopted } from '../adopted/cluster/record.js';
 
 /** A command that is about to start, and its caller. */
 type Start = StartTraits & { readonly frontend: Frontend };
@@ -21,9 +24,12 @@ export function withAccountOptions<Value>(
   { frontend, credentials, interrupts }: Start,
   work: (options: SessionOptions) => Promise<Value>,
 ): Promise<Value> {
-  return withStartedCommand(
-    { frontend, hints, environment: variables, credentials, interrupts, ...readStart() },
-    work,
+  const start = { frontend, hints, environment: variables, credentials, interrupts, ...readStart() };
+  const { say, onEvent } = frontend;
+  return withCloud(start, (cloud, opened) =>
+    work({ ...start, cloud, interrupts: opened, say, onEvent }).catch((error: unknown) => {
+      throw error instanceof TerraformFailed ? toFailure(error, hints.again) : error;
+    }),
   );
 }
 
@@ -36,19 +42,18 @@ export function withProvisioned<Value>(
   const { definition, observers } = located;
   // A release measures and reports only in the commands that have `--no-writes`, so not while it creates or restores a cluster.
   const isMeasured = definition !== null || run.writes !== undefined;
-  return withAccountOptions(located, start, (options) =>
-    withOpenSession(options, async (opened) => {
-      const session = { ...opened, ...observers };
-      return work({
-        ...(definition === null
-          ? session
-          : await prepareSession(definition, session, start.definition ?? 'recorded')),
-        ...(isMeasured && { writes: run.writes === false ? 'left' : 'tried', report: 'on' }),
-        acceptedLosses: run.acceptLoss,
-        acceptedDowntime: run.acceptDowntime,
-      });
-    }),
-  );
+  return withAccountOptions(located, start, async (options) => {
+    await using opened = await openSession(options);
+    const session = { ...opened, ...observers };
+    return await work({
+      ...(definition === null
+        ? session
+        : await prepareSession(definition, session, start.definition ?? 'recorded')),
+      ...(isMeasured && { writes: run.writes === false ? 'left' : 'tried', report: 'on' }),
+      acceptedLosses: run.acceptLoss,
+      acceptedDowntime: run.acceptDowntime,
+    });
+  });
 }
 
 /** Runs `work` with the account and the record of an adopted cluster. */
@@ -57,7 +62,7 @@ export function withAdopted<Value>(
   { frontend, credentials, interrupts, checks }: Start,
   work: (adopted: Adopted) => Promise<Value>,
 ): Promise<Value> {
-  return withAccount(
+  return withAdoptedAccount(
     { ...located, environment: variables, frontend, credentials, interrupts },
     async (account) => {
       const cluster = await readAdoptedCluster(account, name);
@@ -72,4 +77,18 @@ export function withAdopted<Value>(
       return work({ account: checked, cluster });
     },
   );
+}
+
+/**
+ * Reads the record of the named cluster.
+ * @throws {CommandFailed} (1) that lists the adopted clusters if there is no such record.
+ */
+async function readAdoptedCluster(account: Account, name: string): Promise<AdoptedCluster> {
+  const { clients, stateBucket } = account;
+  const found = await readAdopted(clients.s3, stateBucket, name);
+  if (found !== null) return found;
+  const names = await listAdopted(clients.s3, stateBucket);
+  const known =
+    names.length === 0 ? 'this account and region have none' : `the adopted clusters are ${names.join(', ')}`;
+  throw CommandFailed.of('not-adopted', 1, `There is no adopted cluster ${name}: ${known}.`);
 }

@@ -1,4 +1,4 @@
-import type { OptionDeclaration } from './command.js';
+import type { OptionDeclaration, Declaration } from './command.js';
 
 /** `--yes` of a command with a confirmation prompt. */
 export const yesOption: OptionDeclaration = { flags: '--yes', says: 'do not ask for confirmation' };
@@ -75,4 +75,11 @@ export const serviceVersionOption: OptionDeclaration = {
 export const keepOnFailureOption: OptionDeclaration = {
   flags: '--keep-on-failure',
   says: 'keep the environment if something fails',
+};
+
+/** The traits of a command that replaces or restarts nodes, and so runs for minutes. */
+export const longChange: Pick<Declaration, 'credentials' | 'json' | 'progress'> = {
+  json: 'result',
+  progress: 'steps',
+  credentials: 'to-last',
 };

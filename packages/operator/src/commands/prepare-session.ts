@@ -1,6 +1,6 @@
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 import { type DefinedCluster, requireAccount } from '../locate/defined-cluster.js';
-import { rollBackDefined } from './rollback/rollback-defined.js';
+import { rollBackDefined } from './rollback/run.js';
 import { loadRecordedSession } from '../locate/recorded-sessions.js';
 
 /**

@@ -2,22 +2,21 @@ import { certificateAdvice } from '@moult/aws/internal';
 import { BuildRefused } from '@moult/image-builder';
 import { CommandFailed, type Reason } from '@moult/service';
 import { z } from 'zod';
+import type { NextStep } from '@moult/service/internal';
 import { ConfigUnreadable } from '../account/settings/load.js';
 import { TerraformFailed } from '../provisioned/terraform/terraform.js';
 
-/** Converts any error to a failure with sentences, reason codes and an exit code. Pure. */
-export function toFailure(error: unknown): CommandFailed {
+/** Converts any error to a failure with sentences, reason codes and an exit code. `again` follows a failure of Terraform. Pure. */
+export function toFailure(error: unknown, again?: NextStep): CommandFailed {
   if (error instanceof CommandFailed) return error;
-  if (error instanceof TerraformFailed)
-    return CommandFailed.of('terraform-failed', 1, [
-      `terraform: ${error.message}`,
-      error.advice,
-      `log:  ${error.log}`,
-    ]);
+  if (error instanceof TerraformFailed) {
+    const sentences = [`terraform: ${error.message}`, error.advice, `log:  ${error.log}`];
+    return CommandFailed.of('terraform-failed', 1, sentences, again);
+  }
   if (!(error instanceof Error)) return CommandFailed.of('unexpected-error', 1, String(error));
   if (error.name === 'AbortError')
     return CommandFailed.of('interrupted', 130, `${error.message}; to resume, run the same command again.`);
-  if (error instanceof z.ZodError) return CommandFailed.of('invalid-input', 1, describeIssues(error));
+  if (error instanceof z.ZodError) return CommandFailed.ofInput(describeIssues(error));
   const isPlain =
     error instanceof ConfigUnreadable || error instanceof BuildRefused || error.name === 'Error';
   const sentence = isPlain ? error.message : `${error.name}: ${error.message}`;

@@ -95,5 +95,5 @@ function namesOf(clusters: readonly ClusterDefinition[]): string {
 }
 
 function invalidInput(sentence: string): CommandFailed {
-  return CommandFailed.of('invalid-input', 1, sentence);
+  return CommandFailed.ofInput(sentence);
 }

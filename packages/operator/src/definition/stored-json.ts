@@ -25,7 +25,7 @@ export async function parseJsonFile<Value>(
   kind: string,
 ): Promise<ParsedRecord<Value> | null> {
   const createError = (because: string): CommandFailed =>
-    CommandFailed.of('invalid-input', 1, `${path} is not ${kind}: ${because}.`);
+    CommandFailed.ofInput(`${path} is not ${kind}: ${because}.`);
   const text = await readTextFile(path, 16).catch((error: unknown) => {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return null;
     throw createError(errorMessage(error));

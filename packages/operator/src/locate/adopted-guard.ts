@@ -5,7 +5,7 @@ import { loadClusters } from '../definition/load.js';
 import { type ClusterTarget, resolveAccess } from '../definition/resolve.js';
 import type { ManagedCluster } from '../rollout/managed-cluster.js';
 import { isOngoing } from '../rollout/situation.js';
-import { type CommandLine, definedHints } from './defined-hints.js';
+import { type CommandLine, definedHints } from './hints.js';
 
 /** The arguments of a `moult cluster upgrade` command, and the cluster's current state. */
 export interface AdoptedUpgrade {

@@ -1,5 +1,4 @@
-import { hintsFor } from '../adopted/adopted-command-hints.js';
-import type { CommandLine } from './defined-hints.js';
+import { type CommandLine, adoptedHints } from './hints.js';
 import type { LocatedAdopted } from './located-cluster.js';
 
 /** Locates a cluster by the name of its adoption record, for `moult cluster`. Pure. */
@@ -14,7 +13,7 @@ export function locateByAdoption(
     options,
     services,
     variables,
-    hints: hintsFor(name, line),
+    hints: adoptedHints(name, line),
     definition: null,
   };
 }

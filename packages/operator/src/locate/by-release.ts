@@ -3,9 +3,9 @@ import { CommandFailed } from '@moult/service';
 import { readSettings } from '../account/command-setup.js';
 import type { Config } from '../account/settings/config.js';
 import type { DesiredDeployment } from '../provisioned/release/desired-deployment.js';
-import { selectHintOptions } from '../provisioned/session/hint-options.js';
 import { commandHints } from '../messages/command-hints.js';
 import type { LocatedProvisioned, StartTraits } from './located-cluster.js';
+import { selectHintOptions } from './hints.js';
 
 /** The command line of a ready-made release. */
 export interface ReleaseInvocation {

@@ -4,7 +4,6 @@ import type { StackExtras } from '@moult/cluster-stack/internal';
 import type { ServiceImages } from '@moult/image-builder';
 import { hasLeader } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type ServiceDefinition } from '@moult/service';
-import { hintsFor } from '../adopted/adopted-command-hints.js';
 import type { ServiceEntry } from '../adopted/cluster/services.js';
 import { type Config, quorumSizeProblem } from '../account/settings/config.js';
 import type { ClusterDefinition } from '../account/settings/define-cluster.js';
@@ -20,7 +19,7 @@ import type { CommandHints } from '../messages/command-hints.js';
 import { findNearest } from '../messages/nearest.js';
 import { emptyObservation } from '../rollout/members.js';
 import { findDatabaseProblems } from './cluster-settings.js';
-import { type CommandLine, definedHints } from './defined-hints.js';
+import { type CommandLine, definedHints, adoptedHints } from './hints.js';
 import { requestProblems, toImageRequest } from '../definition/image-definition.js';
 
 /** The invocation of a command for clusters that are defined in `moult.config.ts`. */
@@ -99,7 +98,7 @@ async function withContext(
     hints: definedHints(
       invocation,
       { cluster: definition.name, environment: environment ?? 'ENVIRONMENT' },
-      adopted === null ? undefined : hintsFor(adopted, { ...invocation, options }),
+      adopted === null ? undefined : adoptedHints(adopted, { ...invocation, options }),
     ),
     home: resolve(invocation.folder, variable(invocation.environment, 'MOULT_HOME') ?? '.moult'),
   };
@@ -175,7 +174,7 @@ export function definedConfig(
   const values = { operatorCidr: 'auto', ...fallbacks, ...declared, ...own };
   const merged = mergeConfig({ flags, environment, file: { name: configFileName, values } }, 'any');
   if (merged.kind === 'config') return merged.config;
-  throw CommandFailed.of('invalid-input', 1, merged.problems);
+  throw CommandFailed.ofInput(merged.problems);
 }
 
 /**

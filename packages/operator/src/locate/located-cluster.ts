@@ -1,8 +1,9 @@
 import type { AccountInvocation } from '../adopted/cluster/account.js';
 import type { DefinedCluster } from './defined-cluster.js';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
-import type { ProvisionedStart } from '../provisioned/session/start-command.js';
 import type { CommandHints } from '../messages/command-hints.js';
+import type { CommandStart } from '../account/command-setup.js';
+import type { SessionOptions } from '../provisioned/session/open-session.js';
 
 interface Located {
   readonly hints: CommandHints;
@@ -16,7 +17,8 @@ interface Located {
 export interface LocatedProvisioned extends Located {
   readonly kind: 'provisioned';
   /** Merges the cluster's settings. Throws if one is missing, which a command that needs only the definition must not notice. */
-  readonly readStart: () => Omit<ProvisionedStart, 'environment' | 'frontend' | 'hints'>;
+  readonly readStart: () => Pick<CommandStart, 'cloud' | 'credentials'> &
+    Pick<SessionOptions, 'auth' | 'checks' | 'config' | 'home' | 'lifetime' | 'release'>;
   readonly observers?: Pick<ClusterSession, 'onApplied' | 'onTerraformCall'>;
 }
 
@@ -31,11 +33,7 @@ export interface LocatedAdopted extends Located, Pick<AccountInvocation, 'option
 export type LocatedCluster = LocatedAdopted | LocatedProvisioned;
 
 /** How a command is started. */
-export interface StartTraits {
-  /** `to-last`: the command makes changes for minutes, so its credentials must not expire midway. */
-  readonly credentials?: 'to-last';
-  /** `unsaid`: Ctrl-C is the normal way to end the command, so it prints no notice. */
-  readonly interrupts?: 'unsaid';
+export interface StartTraits extends Pick<CommandStart, 'credentials' | 'interrupts'> {
   /** `own`: the command chooses a definition itself. The others get the recorded one, which edits in the working tree cannot affect. */
   readonly definition?: 'own';
   /** `whole`: it reads all of the definition. The others read only the keys that reach the cluster, so that an unfinished edit does not block a rollback. */

@@ -1,23 +1,22 @@
 import { packageCommand } from '@moult/aws/internal';
 import { shellWord } from './shell-word.js';
+import { describeStep, type NextStep } from '@moult/service/internal';
 
 /** Formats the commands in `next:` hints so that they can be pasted unchanged. */
 export interface CommandHints {
   /** The exact command that was run. Running it again resumes. */
-  readonly again: string;
+  readonly again: NextStep;
   /** Another command of the same release in the same environment, with its arguments. */
-  other(command: string, args?: string): string;
+  other(command: string, args?: string): NextStep;
   /** A command of another release in the same environment. */
-  by(release: string, command: string, args?: string): string;
+  by(release: string, command: string, args?: string): NextStep;
   /**
    * The command that builds an image for these clusters, optionally with another service version. Outside a checkout, the user supplies the folder of a
    * custom definition.
    */
-  build?(image: { readonly name: string; readonly version: string }, serviceVersion?: string): string;
+  build?(image: { readonly name: string; readonly version: string }, serviceVersion?: string): NextStep;
   /** Hints for another environment, with the flags that it needs. */
   within(environment: string, flags?: Readonly<Record<string, string>>): CommandHints;
-  /** The command's name and arguments for each line that `other` and `by` have formatted for their own cluster. */
-  readonly steps?: ReadonlyMap<string, readonly string[]>;
   /** The key of a setting in `moult.config.ts`, in quotes. Undefined if the user sets it with a flag. */
   setting?(key: string): string | undefined;
 }
@@ -44,6 +43,12 @@ const noHintOptions: HintOptions = { variables: {}, flags: {}, args: [] };
 /** `resume`, `pause` and `abort` require a reason, which is recorded in the journal. */
 export const reasonPlaceholder = '--because "…"';
 
+/** The step that runs a command on the same cluster. `args` are written as for a shell, and no argument contains a quote. Pure. */
+export function createStep(text: string, command: string | null, args: string): NextStep {
+  const words = [...args.matchAll(/'([^']*)'|[^ "]+/g)].map(([word, quoted]) => quoted ?? word);
+  return command === null ? describeStep(text) : { command, args: words, text };
+}
+
 /** Formats a release's commands for direct use or for Nx, which forwards only the arguments after `--`. */
 export function commandHints(
   release: string,
@@ -68,16 +73,19 @@ export function commandHints(
     return [...variables, ...call, ...rest].join(' ');
   };
   return {
-    again: line(release, command, said.args.map(shellWord)),
-    other: (name, args = '') => line(release, name, [...flags, args]),
-    by: (other, name, args = '') => line(other, name, [...flags, args]),
+    again: describeStep(line(release, command, said.args.map(shellWord))),
+    other: (name, args = '') => createStep(line(release, name, [...flags, args]), name, args),
+    by: (other, name, args = '') =>
+      createStep(line(other, name, [...flags, args]), other === release ? name : null, args),
     build: ({ name, version }, serviceVersion) => {
       // The region is passed as `AWS_REGION`, because the image builder has no flag for it.
       const region = said.flags['--region'];
       const there = region === undefined ? [] : [`AWS_REGION=${shellWord(region)}`];
       const asked = serviceVersion === undefined ? [] : ['--service-version', shellWord(serviceVersion)];
       const rest = through === 'nx' && asked.length > 0 ? ['--', ...asked] : asked;
-      return [...there, formatBuildCommand({ name, version }, { release, through, said }), ...rest].join(' ');
+      return describeStep(
+        [...there, formatBuildCommand({ name, version }, { release, through, said }), ...rest].join(' '),
+      );
     },
     within: (environment, more = {}) => {
       const kept = Object.entries(said.flags).filter(([flag]) => flag !== '--environment');
@@ -108,4 +116,18 @@ function formatBuildCommand(
     ? starter
     : packageCommand(launch.release, { MOULT_COMMAND: starter });
   return `${moult} image build ${name}/${version}`;
+}
+
+/** A document in which each `next` is a text. */
+export type WithStepTexts<Value> = Value extends NextStep
+  ? string
+  : Value extends object
+    ? { [Key in keyof Value]: WithStepTexts<Value[Key]> }
+    : Value;
+
+/** Replaces each `next` step in a JSON document by its text, as the documented results have it. Pure. */
+export function withStepTexts<Document extends object>(document: Document): WithStepTexts<Document> {
+  const replace = (key: string, value: Partial<NextStep> | null | undefined): unknown =>
+    key === 'next' ? (value?.text ?? value) : value;
+  return JSON.parse(JSON.stringify(document, replace)) as WithStepTexts<Document>;
 }

@@ -1,11 +1,12 @@
 import type { Reason } from '@moult/service';
+import type { NextStep } from '@moult/service/internal';
 
 /** How a command ended. */
 export interface OutputSummary {
   readonly reasons: readonly Reason[];
   readonly message: string | null;
   /** The suggested command. */
-  readonly next: string | null;
+  readonly next: NextStep | null;
 }
 
 /** The fields of a command's result. */

@@ -18,7 +18,7 @@ export function summariseDataRepairs({ at, service }: Observation, hints: Comman
       ? repair
       : {
           ...repair,
-          command: hints.other('ssh', `${repair.node} -- ${command.words.map(shellWord).join(' ')}`),
+          command: hints.other('ssh', `${repair.node} -- ${command.words.map(shellWord).join(' ')}`).text,
         },
   );
   const ageSeconds =

@@ -1,6 +1,7 @@
 import type { RunEnd } from '@moult/rolling-upgrade/internal';
 import { parseReasons, type Reason } from '@moult/service';
 import { expect, test } from 'vitest';
+import { describeStep } from '@moult/service/internal';
 import { formatOutcome } from './outcome.js';
 import { commandHints } from './command-hints.js';
 import { explainRunEnd, undoLines } from './describe-run-end.js';
@@ -17,7 +18,9 @@ test.each<[RunEnd, readonly Reason[]]>([
   [{ kind: 'other-plan', hash: 'abc' }, ['other-plan']],
   [{ kind: 'blind', because: 'timeout' }, ['blind']],
 ])('the end of a run %j has the codes %j, and the next command stays last', (end, reasons) => {
-  const lines = formatOutcome(explainRunEnd(end, commandHints('infra-v2', 'upgrade', 'nx'), 'rollback'));
+  const lines = formatOutcome(
+    explainRunEnd(end, commandHints('infra-v2', 'upgrade', 'nx'), describeStep('rollback')),
+  );
   expect(parseReasons(lines.join('\n'))).toEqual(reasons);
   expect(lines.at(-1)?.startsWith('next: ')).toBe(reasons.length > 0);
 });

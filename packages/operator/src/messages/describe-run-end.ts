@@ -9,6 +9,7 @@ import {
 import { reasonPlaceholder, type CommandHints } from './command-hints.js';
 import { renameRolesInMessage, type RoleNames } from './role-names.js';
 import type { Reason } from '@moult/service';
+import type { NextStep } from '@moult/service/internal';
 import { CommandStopped, type Outcome } from './outcome.js';
 
 /** The name of the check that asks for approval, which also identifies its pauses. */
@@ -23,7 +24,7 @@ interface EndContext {
 export function createRunStop(
   { hints, roleNames }: { readonly hints: CommandHints; readonly roleNames?: RoleNames },
   end: RunEnd,
-  recoveryHint: string,
+  recoveryHint: NextStep,
 ): CommandStopped {
   const outcome = explainRunEnd(end, hints, recoveryHint, { roles: roleNames });
   return new CommandStopped(end.kind === 'interrupted' ? 'interrupted' : 'needs-operator', outcome);
@@ -38,7 +39,7 @@ export function isDone(end: RunEnd): boolean {
 export function explainRunEnd(
   end: RunEnd,
   hints: CommandHints,
-  recoveryHint: string,
+  recoveryHint: NextStep,
   { entries = [], roles }: EndContext = {},
 ): Outcome {
   const commands = suggestCommands(end, hints, recoveryHint);
@@ -77,7 +78,7 @@ function listReasons(end: RunEnd): readonly Reason[] {
 }
 
 /** The commands that can follow a run, the best one first. */
-function suggestCommands(end: RunEnd, hints: CommandHints, recoveryHint: string): readonly string[] {
+function suggestCommands(end: RunEnd, hints: CommandHints, recoveryHint: NextStep): readonly NextStep[] {
   switch (end.kind) {
     case 'finished':
       if (end.outcome === 'done') return [];

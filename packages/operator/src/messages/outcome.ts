@@ -1,5 +1,6 @@
 import { type ExitCode, type Reason, reasonLines } from '@moult/service';
 import type { Frontend } from './frontend.js';
+import type { NextStep } from '@moult/service/internal';
 
 /** How a command, or a part of it, has ended without an exception. */
 export interface Outcome {
@@ -7,9 +8,9 @@ export interface Outcome {
   readonly lines: readonly string[];
   readonly reasons?: readonly Reason[];
   /** The command to run next. */
-  readonly next?: string | undefined;
+  readonly next?: NextStep | undefined;
   /** Other commands that may follow. */
-  readonly also?: readonly string[];
+  readonly also?: readonly NextStep[];
 }
 
 /** The destination of a command's output. */
@@ -23,8 +24,8 @@ export function formatOutcome({ lines, reasons = [], next, also = [] }: Outcome)
   return [
     ...lines,
     ...reasonLines(...reasons),
-    ...(next === undefined ? [] : [`next: ${next}`]),
-    ...also.map((command) => `also: ${command}`),
+    ...(next === undefined ? [] : [`next: ${next.text}`]),
+    ...also.map(({ text }) => `also: ${text}`),
   ];
 }
 

@@ -121,13 +121,11 @@ function describeAddresses(
 /** One line per group of nodes with the same change. The current image and version come from the observation, not from records. */
 function changeLines(plan: Plan, seen: Observation, names: PlanNames): readonly string[] {
   const { moves, image } = plan;
-  const nodes = new Map<string, string[]>();
-  for (const move of moves) {
+  const nodes = Map.groupBy(moves, (move) => {
     const previous = findImageBefore(move, seen) ?? 'none';
-    const change = `image ${previous} → ${image.id} (${image.name} ${image.version}), ${describeChange(plan, move, seen, names)}`;
-    nodes.set(change, [...(nodes.get(change) ?? []), move.node]);
-  }
-  return [...nodes].map(([change, named]) => `${named.join(', ')}: ${change}`);
+    return `image ${previous} → ${image.id} (${image.name} ${image.version}), ${describeChange(plan, move, seen, names)}`;
+  });
+  return [...nodes].map(([change, named]) => `${named.map(({ node }) => node).join(', ')}: ${change}`);
 }
 
 /** Joins the phrases that apply. */

@@ -1,6 +1,7 @@
 import type { RunEnd, RunEvent } from '@moult/rolling-upgrade/internal';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { describe, expect, test } from 'vitest';
+import { describeStep } from '@moult/service/internal';
 import { formatOutcome, stopCodes } from './outcome.js';
 import { createRunStop, explainRunEnd, isDone } from './describe-run-end.js';
 import { commandHints } from './command-hints.js';
@@ -141,7 +142,7 @@ describe('the end of a run', () => {
     [{ kind: 'other-plan', hash: 'abc' }, 3],
     [{ kind: 'blind', because: 'S3 does not answer' }, 3],
   ])('%j ends with its own exit code and, unless all is done, a next step', (end, code) => {
-    expect(isDone(end) ? 0 : stopCodes[createRunStop({ hints }, end, '').kind]).toBe(code);
+    expect(isDone(end) ? 0 : stopCodes[createRunStop({ hints }, end, describeStep('')).kind]).toBe(code);
     if (code !== 0) expect(formatEnd(end).join('\n')).toContain('next: npx nx run infra-v2:');
   });
 

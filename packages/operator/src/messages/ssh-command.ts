@@ -30,5 +30,5 @@ function over({ region, via: named }: SshRouteSettings): readonly string[] {
 
 /** The line of `status` that points to `logs` and `ssh`. Pure. */
 export function formatNodeHints(hints: CommandHints): string {
-  return `logs: ${hints.other('logs', '--since 1h')}   shell: ${hints.other('ssh', 'NODE')}`;
+  return `logs: ${hints.other('logs', '--since 1h').text}   shell: ${hints.other('ssh', 'NODE').text}`;
 }

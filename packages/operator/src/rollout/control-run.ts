@@ -59,7 +59,7 @@ export async function controlRun(cluster: ManagedCluster, request: ControlReques
 
 function refuseInvalidMemberMs({ last }: ManagedCluster, memberMs: number): void {
   const invalid = findInvalidMemberMs({ plan: runToResume(last).plan, progress: last.progress }, memberMs);
-  if (invalid !== null) throw CommandFailed.of('invalid-input', 1, invalid);
+  if (invalid !== null) throw CommandFailed.ofInput(invalid);
 }
 
 /**
@@ -75,7 +75,7 @@ async function raiseDeadlines(
   const { runner, records, last } = cluster;
   const run = { plan: runToResume(last).plan, progress: last.progress };
   const invalid = findInvalidDeadline(run, deadlinesMs);
-  if (invalid !== null) throw CommandFailed.of('invalid-input', 1, invalid);
+  if (invalid !== null) throw CommandFailed.ofInput(invalid);
   const deployment = await cluster.resume(record);
   const risk = findCatchUpRisk({ ...run, observation: await deployment.report.observe() }, deadlinesMs);
   if (risk !== null && run.plan.intent === 'upgrade') throw CommandFailed.of('unsafe-setting', 4, risk);

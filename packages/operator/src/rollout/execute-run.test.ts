@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { neverInterrupted } from '../messages/interrupts.js';
 import { executeRun } from './execute-run.js';
 import type { Deployment, Runner } from './managed-cluster.js';
+import { createTestFrontend } from '../testing/test-frontend.js';
 
 test('a run that is resumed takes its lease for as long as its plan says', async () => {
   const scenario = new Scenario({ nodes: 3, seed: 1, settings: { leaseMs: 12_000, callMs: 6_000 } });
@@ -20,6 +21,7 @@ test('a run that is resumed takes its lease for as long as its plan says', async
     holder: 'this runner',
     interrupts: neverInterrupted(),
     say: () => undefined,
+    frontend: createTestFrontend(),
   } as unknown as Runner;
   const execute: Deployment['execute'] = (_run, _plan, work) =>
     work({ ports: { ...ports, lease }, writer: undefined });
@@ -38,6 +40,7 @@ test.each([
     holder: 'this runner',
     interrupts: neverInterrupted(),
     say: () => undefined,
+    frontend: createTestFrontend(),
   } as unknown as Runner;
   let calls = 0;
   const initialize = () => Promise.resolve(void (calls += 1));

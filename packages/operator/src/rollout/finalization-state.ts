@@ -1,5 +1,6 @@
 import type { ObservedService } from '@moult/rolling-upgrade/internal';
 import type { Finalization, PendingFinalization } from '@moult/service';
+import type { NextStep } from '@moult/service/internal';
 import { runUnderWay } from '../state/current-run.js';
 import {
   describeUnfinished,
@@ -12,13 +13,13 @@ import type { ManagedCluster, RepairAdvice } from './managed-cluster.js';
 /** The field `finalization` of `status --json`. */
 export type FinalizationStatus =
   | { readonly state: 'none' }
-  | ({ readonly state: 'pending'; readonly next: string } & PendingFinalization)
+  | ({ readonly state: 'pending'; readonly next: NextStep } & PendingFinalization)
   | {
       readonly state: 'unfinished';
       readonly target: string;
       readonly by: string;
       readonly since: string;
-      readonly next: string;
+      readonly next: NextStep;
     };
 
 /** The versions that the responding members run. Pure. */
@@ -59,6 +60,6 @@ export function sayPending(
   const pending = runningVersions(seen).length === 1 ? finalization.pending(seen) : null;
   if (pending === null) return null;
   say(`finalization to ${pending.target} is pending: it will ${pending.change}. ${pending.consequence}`);
-  say(`when you no longer need to roll back: ${hints.other('finalize')}`);
+  say(`when you no longer need to roll back: ${hints.other('finalize').text}`);
   return pending;
 }

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { withAccount } from '../adopted/cluster/account.js';
+import { withAdoptedAccount } from '../adopted/cluster/account.js';
 import { openAccountSession } from '../provisioned/session/open-session.js';
 import { MemoryObjects } from '../testing/memory-objects.js';
 import { stubAccount } from '../testing/stub-account.js';
@@ -64,7 +64,7 @@ test.each(['.moult', 'state', '.'])(
 
 test('a command on adopted clusters keeps its files out of Git', async () => {
   const invocation = stubAccount(clone, new MemoryObjects());
-  await withAccount({ ...invocation, options: { cloud: 'aws', region: 'eu-central-1' } }, () =>
+  await withAdoptedAccount({ ...invocation, options: { cloud: 'aws', region: 'eu-central-1' } }, () =>
     Promise.resolve(0),
   );
   write('.moult/_adopted/kv/snapshots/a.db');

@@ -1,3 +1,4 @@
+import type { NextStep } from '@moult/service/internal';
 import type { Outcome } from '../messages/outcome.js';
 import { isOngoing, type Situation } from './situation.js';
 
@@ -8,7 +9,7 @@ export interface RejectedLogin {
   readonly parameter: string;
   readonly message: string;
   /** The command that resets it. */
-  readonly next: string;
+  readonly next: NextStep;
 }
 
 /** The end of `status` during an unfinished run, which may need the login to resume. Otherwise the repair advice names the logins. Pure. */

@@ -14,9 +14,8 @@ import type {
   ObservedService,
 } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection, Finalization, KeyValueClient, MarkerWrites } from '@moult/service';
+import type { NextStep } from '@moult/service/internal';
 import type { CheckSetup } from './checks/runner-checks.js';
-import type { Interrupts } from '../messages/interrupts.js';
-import type { CommandHints } from '../messages/command-hints.js';
 import type { RoleNames } from '../messages/role-names.js';
 import type { ReportSource } from './report/write-report.js';
 import type { RunRecords, ObservedRun } from '../state/current-run.js';
@@ -24,8 +23,8 @@ import type { OperationCommand } from '../state/operation.js';
 import type { OperationScope } from '../state/with-operation.js';
 import type { CommandContext } from './next-action.js';
 import type { Situation } from './situation.js';
-import type { Frontend } from '../messages/frontend.js';
 import type { RejectedLogin } from './login-status.js';
+import type { CommandProcess } from '../messages/command-process.js';
 
 /**
  * The interface that the commands use for provisioned and adopted clusters. It is read at the start of one command, and targets that
@@ -83,7 +82,7 @@ export interface RepairAdvice {
   readonly unreachable?: readonly string[];
   readonly problems: readonly string[];
   /** The command for the next repair. Absent if the operator must wait or decide. */
-  readonly next?: string;
+  readonly next?: NextStep;
   /** The kind of the next repair. `new-data` is a rebuild or a restore, and `in-place` changes no instance. Absent if that is undecided. */
   readonly cure?: 'in-place' | 'inspect' | 'new-data' | 'new-instance' | 'wait';
   /** Whether data or the quorum is lost, so that no upgrade or rollback can begin before the repair. Absent if nothing is to repair. */
@@ -113,15 +112,9 @@ export interface Members {
   deployedVersion(): Promise<string | null>;
 }
 
-/** The process that runs a command. */
-export interface Runner {
-  /** Identifies this process in leases and journals. */
-  readonly holder: string;
-  readonly say: (line: string) => void;
-  readonly hints: CommandHints;
+/** The process that executes a run, with its options. */
+export interface Runner extends CommandProcess {
   readonly roleNames?: RoleNames;
-  readonly interrupts: Interrupts;
-  readonly now: () => Date;
   /** Whether a test key is written while nodes are replaced. */
   readonly writeProbe: 'on' | 'off';
   /** Whether each run ends with a report. */
@@ -135,8 +128,6 @@ export interface Runner {
   /** The configured hooks, alarms, approval and maintenance windows; absent if there are none. */
   readonly checks?: CheckSetup;
   readonly onEvent?: ((event: RunEvent) => void) | undefined;
-  /** The caller of the command. */
-  readonly frontend: Frontend;
 }
 
 /** The input of a plan, apart from the target. */
@@ -198,7 +189,7 @@ export interface Target {
     request: RolloutRequest,
     refusals: readonly Refusal[],
     seen: Observation,
-  ): Promise<{ readonly sentences: readonly string[]; readonly next: string | undefined }>;
+  ): Promise<{ readonly sentences: readonly string[]; readonly next: NextStep | undefined }>;
   /** The fields of a new run's record that a later rollback needs. Omit if the plan has everything. */
   origin?(plan: Plan, last: ObservedRun): Promise<Pick<RunRecord, 'from' | 'keepsImage'>>;
   readonly deployment: Deployment;

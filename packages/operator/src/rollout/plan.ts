@@ -63,5 +63,7 @@ function sayAgents({ say }: Runner, planned: PlannedRollout | null): AgentStatus
 function sayFinalization({ say, hints }: Runner, unfinished: readonly Operation[]): void {
   const begun = unfinished.find((one) => one.kind === 'finalization');
   if (begun !== undefined)
-    say(cautionLine(`The ${describeUnfinished(begun.entry)}. Finish it with: ${hints.other('finalize')}`));
+    say(
+      cautionLine(`The ${describeUnfinished(begun.entry)}. Finish it with: ${hints.other('finalize').text}`),
+    );
 }

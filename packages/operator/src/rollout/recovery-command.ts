@@ -1,5 +1,6 @@
 import type { RunRecord } from '@moult/aws/internal';
 import type { Diagnosis, Progress, Refusal, RunEnd } from '@moult/rolling-upgrade/internal';
+import type { NextStep } from '@moult/service/internal';
 import type { CommandHints } from '../messages/command-hints.js';
 
 /** The release of the current command, and how commands are printed. */
@@ -7,7 +8,7 @@ export interface RecoveryContext {
   readonly release: string;
   readonly hints: CommandHints;
   /** The command that completes an aborted rollback. Omit to suggest the release's `rollback` or `upgrade` command. */
-  readonly finishRollback?: string;
+  readonly finishRollback?: NextStep;
 }
 
 /**
@@ -39,7 +40,7 @@ export function omitRollback<End extends RunEnd>(
 export function recoveryCommand(
   record: Pick<RunRecord, 'from' | 'intent' | 'keepsImage' | 'release'>,
   context: RecoveryContext,
-): string {
+): NextStep {
   const { intent, release, from } = record;
   const { hints, finishRollback } = context;
   if (intent === 'create' || intent === 'heal' || intent === 'scale' || keepsVersion(record))

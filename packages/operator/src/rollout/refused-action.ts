@@ -1,4 +1,5 @@
 import type { ExitCode, Reason } from '@moult/service';
+import type { NextStep } from '@moult/service/internal';
 import { describeRun } from '../state/describe-operation.js';
 import type { CommandHints } from '../messages/command-hints.js';
 import type { Situation } from './situation.js';
@@ -9,7 +10,7 @@ export interface RefusedAction {
   readonly reason: Reason;
   readonly exitCode: ExitCode;
   readonly because: string;
-  readonly next?: string;
+  readonly next?: NextStep;
 }
 
 /** The refusal of every command while Terraform's state lacks the stack. */
@@ -39,7 +40,7 @@ export function lost(
 export function refused(
   reason: Reason,
   because: string,
-  next?: string,
+  next?: NextStep,
   exitCode: ExitCode = 4,
 ): RefusedAction {
   return { kind: 'refused', reason, exitCode, because, ...(next === undefined ? {} : { next }) };

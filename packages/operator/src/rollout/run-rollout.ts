@@ -2,6 +2,7 @@ import type { RunRecord } from '@moult/aws/internal';
 import { describeIntent, type TestWrites } from '@moult/report/internal';
 import { countNodesAfter, diagnose } from '@moult/rolling-upgrade';
 import { errorMessage, type Observation, type RunEnd } from '@moult/rolling-upgrade/internal';
+import type { NextStep } from '@moult/service/internal';
 import { describeCauses } from './diagnosis/remedies.js';
 import { CommandStopped, type Outcome, stopCodes } from '../messages/outcome.js';
 import {
@@ -250,7 +251,7 @@ async function concludeAbort(
 async function adviseAfterAbort(
   scope: OperationScope,
   { purpose }: CurrentRollout['record'],
-): Promise<string> {
+): Promise<NextStep> {
   const all = purpose === 'rotation' ? await readUnfinished(scope).catch(() => []) : [];
   const rotation = all.find(({ kind }) => kind === 'rotation');
   if (rotation === undefined) return scope.hints.other('plan');

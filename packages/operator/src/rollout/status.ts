@@ -1,4 +1,5 @@
 import type { Progress } from '@moult/rolling-upgrade/internal';
+import type { NextStep } from '@moult/service/internal';
 import { type CommandHints, reasonPlaceholder } from '../messages/command-hints.js';
 import { explainRunEnd } from '../messages/describe-run-end.js';
 import type { RoleNames } from '../messages/role-names.js';
@@ -76,7 +77,7 @@ interface UnfinishedStatus {
   readonly kind: Operation['kind'];
   readonly message: string;
   /** The command that continues it, or that must precede that. */
-  readonly next: string;
+  readonly next: NextStep;
 }
 
 function listUnfinished(

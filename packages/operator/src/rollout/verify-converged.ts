@@ -46,5 +46,5 @@ export async function verifyConverged(
 function reportAsNotConverged(error: unknown): never {
   if (!(error instanceof CommandFailed) || error.exitCode !== 4) throw error;
   const sentences = ['The run has finished, but the final check failed.', ...error.sentences];
-  throw CommandFailed.of(['not-converged', ...error.reasons], 3, sentences, error.next);
+  throw CommandFailed.of(['not-converged', ...error.reasons], 3, sentences, error.step);
 }

@@ -2,6 +2,7 @@ import type { CurrentRun, RunRecord } from '@moult/aws/internal';
 import { type Entry, type Journal, nothingYet, replay } from '@moult/rolling-upgrade/internal';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
+import { describeStep } from '@moult/service/internal';
 import { MemoryObjects } from '../testing/memory-objects.js';
 import {
   observeCurrentRun,
@@ -52,7 +53,7 @@ test('of two runners that planned from the same state, one begins and the other 
   const seen = store.pointer;
   const entry = await accepted();
   const journalFor = (run: string): Journal =>
-    onceBegun(store.journal(), () => store.begin(record(run), seen), 'status');
+    onceBegun(store.journal(), () => store.begin(record(run), seen), describeStep('status'));
   expect(await journalFor('run-a').append(entry)).toBe('appended');
   await expect(journalFor('run-b').append(entry)).rejects.toThrow('Another run has begun');
   expect(store.pointer.record?.run).toBe('run-a');
@@ -68,7 +69,7 @@ test('a retried append reports its own failure, and not that another run began',
     append: (entry) =>
       (fails -= 1) < 0 ? store.journal().append(entry) : Promise.reject(new Error('S3 is away')),
   };
-  const journal = onceBegun(flaky, () => store.begin(record('run-a'), seen), 'status');
+  const journal = onceBegun(flaky, () => store.begin(record('run-a'), seen), describeStep('status'));
   const entry = await accepted();
   await expect(journal.append(entry)).rejects.toThrow('S3 is away');
   await expect(journal.append(entry)).rejects.toThrow('S3 is away');
@@ -77,7 +78,7 @@ test('a retried append reports its own failure, and not that another run began',
 
 test('only the first entry of a journal moves the pointer', async () => {
   const store = new Store();
-  const journal = onceBegun(store.journal(), () => Promise.resolve('taken'), 'status');
+  const journal = onceBegun(store.journal(), () => Promise.resolve('taken'), describeStep('status'));
   const entry = { ...(await accepted()), seq: 1 };
   expect(await journal.append(entry)).toBe('appended');
 });

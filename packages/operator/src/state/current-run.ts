@@ -17,6 +17,7 @@ import {
   replay,
 } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
+import type { NextStep } from '@moult/service/internal';
 import { hasDiedHere } from '../account/stale-lease.js';
 import type { CommandHints } from '../messages/command-hints.js';
 import { openLease } from './lease.js';
@@ -125,7 +126,11 @@ export function runName(now: Date, salt: string): string {
 /** The journal of a new run, which begins only if no other has begun since `after` was read. `status` is the command that shows the other run. */
 function pointedJournalAt(
   records: RunRecords,
-  { next, after, status }: { readonly next: RunRecord; readonly after: CurrentRun; readonly status: string },
+  {
+    next,
+    after,
+    status,
+  }: { readonly next: RunRecord; readonly after: CurrentRun; readonly status: NextStep },
 ): Journal {
   const pointer = pointerOf(records);
   const begin = async (): Promise<'begun' | 'taken'> => {
@@ -140,7 +145,11 @@ function pointedJournalAt(
  * Wraps a journal so that the cluster's current-run pointer moves to this run before the first entry is written. Of two commands that plan
  * concurrently, only one begins its run. A retry of the first entry does not move the pointer again.
  */
-export function onceBegun(journal: Journal, begin: () => Promise<'begun' | 'taken'>, next: string): Journal {
+export function onceBegun(
+  journal: Journal,
+  begin: () => Promise<'begun' | 'taken'>,
+  next: NextStep,
+): Journal {
   let hasBegun = false;
   return {
     read: (from) => journal.read(from),

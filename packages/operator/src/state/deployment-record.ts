@@ -106,7 +106,7 @@ async function readStored({ s3, place }: RunRecords): Promise<ParsedRecord<Deplo
   const parsed = tryParseRecord(where, text, schema, highestVersion);
   if (parsed.kind === 'parsed') return parsed;
   const because = `${where} is damaged: ${parsed.because}. Restore an earlier version of the object.`;
-  throw CommandFailed.of('invalid-input', 1, because);
+  throw CommandFailed.ofInput(because);
 }
 
 /** Adds the stored record's unknown keys to `next`. Those of a deployment follow it, for example from `current` to `previous`. Pure. */

@@ -1,3 +1,4 @@
+import type { NextStep } from '@moult/service/internal';
 import { type CommandHints, reasonPlaceholder } from '../messages/command-hints.js';
 import { findBlocker } from './admit.js';
 import {
@@ -21,8 +22,8 @@ export interface Step {
   readonly release?: string;
 }
 
-/** Formats a step as a command line. Pure. */
-export function formatStep({ name, args, release }: Step, hints: CommandHints): string {
+/** Spells a step for the cluster's command line. Pure. */
+export function formatStep({ name, args, release }: Step, hints: CommandHints): NextStep {
   return release === undefined ? hints.other(name, args) : hints.by(release, name, args);
 }
 

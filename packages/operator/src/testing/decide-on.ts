@@ -29,9 +29,16 @@ export async function decideOn(
     ? { pointer: { record: situation.record }, progress: { ...nothingYet, plan: {}, phase } }
     : { pointer: { record: null }, progress: nothingYet };
   const cluster = { records, last, situation, context, runner: { hints: context.hints } };
-  return decideAction(command, cluster as unknown as ManagedCluster).catch((error: unknown) => {
-    if (!(error instanceof CommandFailed)) throw error;
-    const { reasons, exitCode, message, next } = error;
-    return { kind: 'refused', reason: reasons[0], exitCode, because: message, next };
+  const { hints, release, previous } = context;
+  const forCommand = () => ({
+    ...cluster,
+    scope: { records, hints, request: { command, release, previous } },
   });
+  return decideAction(command, { ...cluster, forCommand } as unknown as ManagedCluster).catch(
+    (error: unknown) => {
+      if (!(error instanceof CommandFailed)) throw error;
+      const { reasons, exitCode, message, next } = error;
+      return { kind: 'refused', reason: reasons[0], exitCode, because: message, next };
+    },
+  );
 }

@@ -1,6 +1,6 @@
 import { consul } from '@moult/consul-probe/service';
 import type { DefinedCluster } from '../locate/defined-cluster.js';
-import { definedHints } from '../locate/defined-hints.js';
+import { definedHints } from '../locate/hints.js';
 import type { ResolvedCluster } from '../definition/resolved.js';
 import { description } from './test-session.js';
 

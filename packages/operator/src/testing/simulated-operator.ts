@@ -14,7 +14,7 @@ import { type ClusterCommands, createClusterCommands } from '../commands/cluster
 import type { CheckOptions } from '../account/settings/define-cluster.js';
 import type { DefinedCluster } from '../locate/defined-cluster.js';
 import { type Deployed, releaseName } from '../state/deployment-record.js';
-import { definedHints } from '../locate/defined-hints.js';
+import { definedHints } from '../locate/hints.js';
 import type { ResolvedCluster } from '../definition/resolved.js';
 import { locateByDefinition } from '../locate/by-definition.js';
 import type { Frontend } from '../messages/frontend.js';

@@ -1,4 +1,5 @@
 import { X509Certificate } from 'node:crypto';
+import { describeStep } from '@moult/service/internal';
 import { type SecretStore, CommandFailed, requireCapability, type RotationContext } from '@moult/service';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { postgresRenewal } from './postgres-renewal.js';
@@ -131,7 +132,13 @@ class Cluster {
     const hints = {
       other: (command: string, args = '') => `npx infra-postgres-v2 ${command} ${args}`.trim(),
     };
-    return { description, now, typed: hints, applications } as unknown as RotationContext;
+    return {
+      description,
+      now,
+      typed: hints,
+      suggest: (command: string, args?: string) => describeStep(hints.other(command, args)),
+      applications,
+    } as unknown as RotationContext;
   }
 
   /** Runs the stages in order, as the command does. */
@@ -226,7 +233,8 @@ describe('a certificate rotation of PostgreSQL', () => {
   it('reports where the new file is, and the command to run once applications have it', async () => {
     const place = {
       description,
-      typed: { other: (command: string, args = '') => `npx infra-postgres-v2 ${command} ${args}`.trim() },
+      suggest: (command: string, args = '') =>
+        describeStep(`npx infra-postgres-v2 ${command} ${args}`.trim()),
       applications: 'unknown',
     } as unknown as RotationContext;
     const step = { from: 'both-trusted', to: 'new-certificates' };

@@ -12,6 +12,7 @@ import {
 import { nodeArgumentsFor } from '../cloud/workspace.js';
 import type { RehearsedService } from '../rehearsed-service.js';
 import { formatCommand, type RehearsalRequest, rehearseAs } from '../request/request.js';
+import { describeStep } from '@moult/service/internal';
 
 /** Restores the cluster name from the definition, because a throwaway environment names its cluster after the service. */
 export function withOwnName(opened: OpenThrowaway, { own }: Pick<RehearsedService, 'own'>): OpenThrowaway {
@@ -57,9 +58,9 @@ export function ownHints(again: string, cleanUp?: string): CommandHints {
     destroy: cleanUp ?? again,
   };
   const hints: CommandHints = {
-    again,
-    other: (command) => commands[command] ?? again,
-    by: () => again,
+    again: describeStep(again),
+    other: (command) => describeStep(commands[command] ?? again),
+    by: () => hints.again,
     within: () => hints,
   };
   return hints;

@@ -40,7 +40,7 @@ export function outputOf(result: RehearsalResult, { json, again, verbose = false
         code,
         out: out(outcome),
         err: verdictLines(result, { verbose, ...(log === undefined ? {} : { log }) }),
-        outcome: { ...noOutcome, report: outcome.report.html },
+        outcome: { ...noOutcome, next: null, report: outcome.report.html },
       };
     }
     case 'stopped': {

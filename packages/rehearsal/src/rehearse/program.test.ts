@@ -83,7 +83,7 @@ test.each([
   [['--clean-up'], '--clean-up is for --cloud aws; npx @moult/local-cloud down --all removes local ones'],
   [['--seed'], "error: option '--seed <number>' argument missing"],
   [['--sed', '7'], "error: unknown option '--sed' (Did you mean --seed?)"],
-  [['prod', 'upgrade'], 'error: too many arguments. Expected 1 argument but got 2.'],
+  [['prod', 'upgrade'], 'error: too many arguments. Expected 1 argument but got 2: prod, upgrade.'],
 ])('%j exits with 1 and one sentence, and starts nothing', async (args, sentence) => {
   expect(await runCommand(args)).toEqual({
     code: 1,

@@ -73,13 +73,12 @@ async function checkAdopted(check: () => Promise<number>): Promise<Output> {
   using _ = recordOutput({
     onOutcome: (later) => (outcome = mergeOutcome(outcome, later)),
     onMessage: ignore,
-    onFailure: ignore,
     onData: ignore,
     onEvent: ignore,
     onDocument: ignore,
   });
   const code = await check();
-  return { code, out: '', err: [], outcome: { ...outcome, report: null } };
+  return { code, out: '', err: [], outcome: { ...outcome, next: outcome.next?.text ?? null, report: null } };
 }
 
 async function runRehearsal(request: RehearsalRequest, parts: ProgramParts): Promise<Output> {

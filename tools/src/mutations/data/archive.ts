@@ -27,10 +27,7 @@ const repair = target(`${engine}/unsafe-for.ts`, `${engine}/unsafe-for`);
 const stages = target(`${backup}/archive-data.ts`, `${backup}/point-in-time`);
 const copy = target(`${backup}/archive-data.ts`, `${backup}/source-archive`);
 const abandon = target(`${backup}/abandon-restore.ts`, `${backup}/source-archive`);
-const create = target(
-  'packages/operator/src/commands/restore/restore-defined.ts',
-  `${backup}/source-archive`,
-);
+const create = target('packages/operator/src/commands/restore/run.ts', `${backup}/source-archive`);
 const grant = target('packages/aws/src/backup/archive-grant.ts', `${backup}/source-archive`);
 const volumeLoad = target(`${backup}/restore-data.ts`, `${backup}/restore-data`);
 const finish = target(`${backup}/restore-stages.ts`, `${backup}/source-archive`);

@@ -81,7 +81,7 @@ export const evidenceInvariants: readonly DataInvariant[] = [
     callSites: [
       {
         rule: 'release stores the history',
-        file: 'packages/operator/src/adopted/commands.ts',
+        file: 'packages/operator/src/commands/release/run.ts',
         find: 'await rememberRoots(account, cluster, last.progress);',
         put: '',
         test: [

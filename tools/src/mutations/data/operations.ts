@@ -150,14 +150,14 @@ export const operationInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'a rollback is exempt',
-        file: `${operator}/commands/rollback/rollback-defined.ts`,
+        file: `${operator}/commands/rollback/run.ts`,
         find: "'exempt'",
         put: "'planned'",
         test: [settings, 'restarts of a rollback'],
       },
       {
         rule: 'a restore is exempt',
-        file: `${operator}/commands/restore/restore-defined.ts`,
+        file: `${operator}/commands/restore/run.ts`,
         find: "'exempt'",
         put: "'planned'",
         test: [settings, 'restarts of a restore'],

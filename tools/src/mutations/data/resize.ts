@@ -70,7 +70,7 @@ export const resizeInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'rollback never resizes',
-        file: `${operator}/commands/rollback/rollback-defined.ts`,
+        file: `${operator}/commands/rollback/run.ts`,
         find: 'previous.definition.nodes !== current.definition.nodes',
         put: 'false',
         test: [change, 'never undone by rollback'],

@@ -1,29 +1,18 @@
 import { resolve } from 'node:path';
-import { newClients } from '@moult/aws';
-import {
-  readCallerIdentity,
-  type Clients,
-  closeClients,
-  commandEnvironment,
-  type SshAuth,
-  variable,
-} from '@moult/aws/internal';
+import { type Clients, commandEnvironment, type SshAuth, variable } from '@moult/aws/internal';
 import type { Entry } from '@moult/rolling-upgrade/internal';
-import type { Config } from '../../account/settings/config.js';
 import type { CloudAccess } from '../../account/cloud-access.js';
 import { loginToExisting } from '../../account/login.js';
-import { credentialsFailed } from '../../account/credentials-failed.js';
 import { chooseStateBucket, requireBucket } from '../../account/state-bucket.js';
-import type { Interrupts } from '../../messages/interrupts.js';
-import type { Frontend } from '../../messages/frontend.js';
-import { readSettings, withCloud } from '../../account/command-setup.js';
-import type { CommandHints } from '../../messages/command-hints.js';
+import { readSettings, withCloud, type CommandStart } from '../../account/command-setup.js';
 import { createHolderName } from '../../account/stale-lease.js';
 import type { ServiceEntry } from './services.js';
 import { keepOutOfGit } from '../../rollout/local-files.js';
+import type { CommandProcess } from '../../messages/command-process.js';
+import { openClients, readAccountId } from '../../account/open-account.js';
 
 /** The AWS account and the operator's context for a command on adopted clusters. */
-export interface Account {
+export interface Account extends CommandProcess {
   readonly clients: Clients;
   readonly cloud: CloudAccess;
   readonly region: string;
@@ -49,35 +38,18 @@ export interface Account {
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** The local folder for the reports and snapshots of adopted clusters. */
   readonly folder: string;
-  readonly say: (line: string) => void;
-  /** The caller of the command. */
-  readonly frontend: Frontend;
-  readonly interrupts: Interrupts;
-  /** The lease holder's name, unique to this process. */
-  readonly holder: string;
-  readonly now: () => Date;
-  /** Formats the commands in `next:` hints. */
-  readonly hints: CommandHints;
   /** The SSH key for instances launched with this key pair, or with none if null. */
   readonly login: (keyPair: string | null) => Promise<SshAuth>;
 }
 
 /** The invocation of a command. */
-export interface AccountInvocation {
+export interface AccountInvocation extends Omit<CommandStart, 'cloud' | 'config'> {
   readonly options: Readonly<Record<string, unknown>>;
-  readonly hints: CommandHints;
-  readonly environment: NodeJS.ProcessEnv;
   readonly services: readonly ServiceEntry[];
-  /** `to-last`: the command makes changes for minutes, so its credentials must not expire midway. */
-  readonly credentials?: 'to-last' | undefined;
-  /** `unsaid`: Ctrl-C is the normal way to end the command, so it prints no notice. */
-  readonly interrupts?: 'unsaid' | undefined;
-  /** The caller of the command. */
-  readonly frontend: Frontend;
 }
 
 /** Reads the configuration, creates the AWS clients, runs `work` with them, and closes them. */
-export async function withAccount<Value>(
+export async function withAdoptedAccount<Value>(
   invocation: AccountInvocation,
   work: (account: Account) => Promise<Value>,
 ): Promise<Value> {
@@ -89,51 +61,40 @@ export async function withAccount<Value>(
   const { folder, say } = frontend;
   const { config, checks } = await readSettings({ options, environment, fixed, folder });
   return withCloud({ ...invocation, config, environment, frontend }, async (cloud, interrupts) => {
-    const clients = newClients(cloud.client);
-    try {
-      const at = { cloud, clients, ...(await identifyAccount(config, { cloud, clients })) };
-      const { identityFile, via } = config;
-      const home = resolve(folder, variable(environment, 'MOULT_HOME') ?? '.moult');
-      const adoptedFolder = resolve(home, '_adopted');
-      await keepOutOfGit(say, home, adoptedFolder);
-      return await work({
-        ...at,
-        region: config.region,
-        services,
-        ...(via === undefined ? {} : { via }),
-        entries: new Map(),
-        settings: config.settings ?? {},
-        checks,
-        environment,
-        folder: adoptedFolder,
-        say,
-        frontend,
-        interrupts,
-        holder: createHolderName(variable(environment, 'USER') ?? 'operator'),
-        now: () => new Date(),
-        hints,
-        login: (keyPair) =>
-          loginToExisting(
-            { keyPair, ...(identityFile === undefined ? {} : { identityFile }) },
-            clients,
-            environment,
-          ),
-      });
-    } finally {
-      closeClients(clients);
-    }
+    using clients = openClients(cloud);
+    const id = await readAccountId(clients, cloud);
+    const bucket = chooseStateBucket(config, id, cloud.kind);
+    await requireBucket(clients, bucket);
+    const { identityFile, via } = config;
+    const home = resolve(folder, variable(environment, 'MOULT_HOME') ?? '.moult');
+    const adoptedFolder = resolve(home, '_adopted');
+    await keepOutOfGit(say, home, adoptedFolder);
+    return await work({
+      cloud,
+      clients,
+      id,
+      stateBucket: bucket.name,
+      stateBucketOwner: bucket.owner,
+      region: config.region,
+      services,
+      ...(via === undefined ? {} : { via }),
+      entries: new Map(),
+      settings: config.settings ?? {},
+      checks,
+      environment,
+      folder: adoptedFolder,
+      say,
+      frontend,
+      interrupts,
+      holder: createHolderName(variable(environment, 'USER') ?? 'operator'),
+      now: () => new Date(),
+      hints,
+      login: (keyPair) =>
+        loginToExisting(
+          { keyPair, ...(identityFile === undefined ? {} : { identityFile }) },
+          clients,
+          environment,
+        ),
+    });
   });
-}
-
-/** Resolves the caller's account id and the state bucket. */
-async function identifyAccount(
-  config: Config,
-  { cloud, clients }: { readonly cloud: CloudAccess; readonly clients: Clients },
-): Promise<Pick<Account, 'id' | 'stateBucket' | 'stateBucketOwner'>> {
-  const { account: id } = await readCallerIdentity(clients.sts).catch((error: unknown) => {
-    throw credentialsFailed(error, cloud);
-  });
-  const bucket = chooseStateBucket(config, id, cloud.kind);
-  await requireBucket(clients, bucket);
-  return { id, stateBucket: bucket.name, stateBucketOwner: bucket.owner };
 }

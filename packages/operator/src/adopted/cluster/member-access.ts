@@ -82,7 +82,7 @@ async function readClientTls(variables: Required<ClientTls>, environment: Enviro
   }
   if ((tls.cert === undefined) === (tls.key === undefined)) return tls;
   const { cert, key } = variables;
-  throw CommandFailed.of('invalid-input', 1, `${cert} and ${key} must be set together.`);
+  throw CommandFailed.ofInput(`${cert} and ${key} must be set together.`);
 }
 
 async function readLogin(variables: LoginVariables, account: Sources): Promise<MemberAccess['login']> {
@@ -96,9 +96,7 @@ async function readLogin(variables: LoginVariables, account: Sources): Promise<M
   if (colon >= 0) return { user: user.slice(0, colon), secret: user.slice(colon + 1) };
   const secret = await readSecret(variables, account);
   if (secret !== undefined) return { user, secret };
-  throw CommandFailed.of(
-    'invalid-input',
-    1,
+  throw CommandFailed.ofInput(
     `${variables.user} names a user without a password: set ${variables.value} too.`,
   );
 }
@@ -116,11 +114,7 @@ async function readSecret(
     return withoutLineEnd(await readParameter(clients, name));
   } catch (error) {
     const because = errorMessage(error);
-    throw CommandFailed.of(
-      'invalid-input',
-      1,
-      `${parameter}: the SSM parameter ${name} cannot be read: ${because}.`,
-    );
+    throw CommandFailed.ofInput(`${parameter}: the SSM parameter ${name} cannot be read: ${because}.`);
   }
 }
 
@@ -135,6 +129,6 @@ async function readVariableFile(name: string, environment: Environment): Promise
   try {
     return await readTextFile(path, longest);
   } catch (error) {
-    throw CommandFailed.of('invalid-input', 1, `${name}: ${errorMessage(error)}.`);
+    throw CommandFailed.ofInput(`${name}: ${errorMessage(error)}.`);
   }
 }

@@ -42,11 +42,7 @@ const order = ['refused', 'warning', 'fact'] as const;
 
 /** Formats findings, blockers first. Identical findings of several nodes are merged. Pure. */
 export function findingLines(findings: readonly Finding[]): readonly string[] {
-  const same = new Map<string, Finding[]>();
-  for (const finding of findings) {
-    const key = JSON.stringify([finding.kind, finding.says, finding.next]);
-    same.set(key, [...(same.get(key) ?? []), finding]);
-  }
+  const same = Map.groupBy(findings, ({ kind, says, next }) => JSON.stringify([kind, says, next]));
   const groups = [...same.values()];
   return order.flatMap((kind) =>
     groups.flatMap((group) => {

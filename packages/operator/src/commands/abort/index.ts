@@ -1,6 +1,6 @@
 import type { Command } from '../command.js';
-import type { RunControl } from '../resume/control-run.js';
-import { becauseOption, noWritesOption, unusedYesOption } from '../options.js';
+import { becauseOption, noWritesOption, unusedYesOption, longChange } from '../options.js';
+import type { RunControl } from '../resume/index.js';
 
 /** The command `abort`. */
 export const abortCommand: Command<RunControl> = {
@@ -12,8 +12,6 @@ export const abortCommand: Command<RunControl> = {
   isDestructive: true,
   clusters: ['provisioned', 'adopted'],
   options: [becauseOption, unusedYesOption, noWritesOption],
-  json: 'result',
-  progress: 'steps',
-  credentials: 'to-last',
+  ...longChange,
   load: async () => (await import('../resume/control-run.js')).implementControl('abort'),
 };

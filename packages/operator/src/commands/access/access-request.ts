@@ -44,17 +44,12 @@ export function accessRequest(words: readonly string[], options: AccessOptions):
     case 'issue':
       return createIssueRequest(nameIn(does, names), options);
     default:
-      throw CommandFailed.of(
-        'invalid-input',
-        1,
-        `access ${does}: must be issue NAME, list, end NAME or enable.`,
-      );
+      throw CommandFailed.ofInput(`access ${does}: must be issue NAME, list, end NAME or enable.`);
   }
 }
 
 function refuseMore(does: string, more: readonly string[]): void {
-  if (more.length > 0)
-    throw CommandFailed.of('invalid-input', 1, `access ${does} does not take ${more.join(' ')}.`);
+  if (more.length > 0) throw CommandFailed.ofInput(`access ${does} does not take ${more.join(' ')}.`);
 }
 
 function createIssueRequest(
@@ -68,18 +63,12 @@ function createIssueRequest(
     ...(policy !== undefined && { policy }),
   };
   if (policy !== undefined && prefix !== undefined)
-    throw CommandFailed.of(
-      'invalid-input',
-      1,
+    throw CommandFailed.ofInput(
       '--policy replaces the rules for a prefix, so it cannot be combined with --prefix.',
     );
-  if (policy?.trim() === '') throw CommandFailed.of('invalid-input', 1, '--policy: must not be empty.');
+  if (policy?.trim() === '') throw CommandFailed.ofInput('--policy: must not be empty.');
   if (prefix === '')
-    throw CommandFailed.of(
-      'invalid-input',
-      1,
-      '--prefix: must not be empty, because it would match every key.',
-    );
+    throw CommandFailed.ofInput('--prefix: must not be empty, because it would match every key.');
   return {
     does: 'issue',
     wanted: days === undefined ? wanted : { ...wanted, daysSaid: true },
@@ -90,7 +79,7 @@ function createIssueRequest(
 
 function nameIn(does: string, [name, ...more]: readonly string[]): string {
   if (name === undefined) {
-    throw CommandFailed.of('invalid-input', 1, `access ${does}: specify the name of the application.`);
+    throw CommandFailed.ofInput(`access ${does}: specify the name of the application.`);
   }
   refuseMore(does, more);
   return name;
@@ -98,14 +87,12 @@ function nameIn(does: string, [name, ...more]: readonly string[]): string {
 
 function requireName(name: string): string {
   if (/^[a-z][a-z0-9-]{0,39}$/.test(name)) return name;
-  throw CommandFailed.of(
-    'invalid-input',
-    1,
+  throw CommandFailed.ofInput(
     `${name}: must be 1 to 40 lower-case letters, digits and dashes, starting with a letter.`,
   );
 }
 
 function daysOf(days = defaultDays): number {
   if (Number.isInteger(days) && days >= 1 && days <= mostDays) return days;
-  throw CommandFailed.of('invalid-input', 1, `--days: must be a whole number from 1 to ${String(mostDays)}.`);
+  throw CommandFailed.ofInput(`--days: must be a whole number from 1 to ${String(mostDays)}.`);
 }

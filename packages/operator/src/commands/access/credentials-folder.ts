@@ -27,9 +27,7 @@ export async function issueIntoNewFolder(
   } catch (error) {
     const isThere = error instanceof Error && 'code' in error && error.code === 'EEXIST';
     const why = isThere ? 'it already exists' : errorMessage(error);
-    throw CommandFailed.of(
-      'invalid-input',
-      1,
+    throw CommandFailed.ofInput(
       `--out: the files need a new folder, and ${folder} cannot be created: ${why}.`,
     );
   }

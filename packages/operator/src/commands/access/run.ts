@@ -25,17 +25,16 @@ import {
 } from '../../provisioned/session/cluster-session.js';
 import { columnLines } from '../../messages/column-lines.js';
 import { cautionLine } from '../../messages/plan-lines.js';
-import { readProvisioned } from '../../provisioned/rollout/provisioned-cluster.js';
 import { openObservedCluster } from '../../provisioned/rollout/open-run.js';
 import { accessContext, openAllowedOperatorSecrets } from '../../provisioned/session/cluster-secrets.js';
 import { type AccessRequest, accessRequest } from './access-request.js';
 import { findFreeFolder, issueIntoNewFolder } from './credentials-folder.js';
 import { isPortOpen } from '../../provisioned/rollout/outputs.js';
-import { isDefined } from '../../provisioned/release/desired-deployment.js';
 import { admitSession } from '../../provisioned/session/admit-session.js';
 import { withClusterLease } from '../../provisioned/stack/with-cluster-lease.js';
 import type { CommandRequest } from './index.js';
 import type { OpenProvisioned } from '../command.js';
+import { readRunningStack } from '../../backup/cluster-state.js';
 
 /** New credentials, as the contents of their files. */
 type IssuedCredentials = AccessIssued['grant'] & Pick<AccessIssued, 'addresses' | 'files'>;
@@ -69,11 +68,7 @@ export async function runAdmitted(
       1,
       `--policy: ${session.release.service.name} takes no policy. Use --prefix.`,
     );
-  const { situation, stack } = await readProvisioned(session);
-  if (stack === null || situation.kind === 'no-machines') {
-    const because = `No cluster runs in ${session.config.environment}.`;
-    throw CommandFailed.of('no-cluster', 4, because, session.hints.other('create'));
-  }
+  const stack = await readRunningStack(session, 'create');
   await using opened = await openObservedCluster(session, stack);
   const at = { session, given, place: accessContext(secretsOf(session), stack, opened.reach, session.now()) };
   if (request.does === 'issue') return await issue(at, request, confirm);
@@ -112,7 +107,7 @@ async function issue(
       session.say(`the credentials expire on ${ends.slice(0, 10)}; reissue them before then: ${anew}`);
     else if (issued.isShared !== true)
       session.say(
-        `the credentials do not expire; to revoke them: ${session.hints.other('access', `end ${name}`)}`,
+        `the credentials do not expire; to revoke them: ${session.hints.other('access', `end ${name}`).text}`,
       );
     return issued;
   };
@@ -134,9 +129,10 @@ async function issue(
 function sayClosed({ release, say, hints }: AccountSession, description: ClusterDescription): void {
   const port = release.service.client?.served?.port;
   if (port === undefined || isPortOpen(description, port)) return;
-  const open = isDefined(release)
-    ? `change clients in moult.config.ts, then run ${hints.other('apply')}`
-    : hints.other('create', '--clients group');
+  const open =
+    release.source === 'definition'
+      ? `change clients in moult.config.ts, then run ${hints.other('apply').text}`
+      : hints.other('create', '--clients group').text;
   say(`No application can connect yet, because port ${String(port)} is closed. Open it: ${open}`);
 }
 
@@ -167,7 +163,7 @@ async function end({ session, given, place }: At, name: string): Promise<void> {
 /** Prints the steps that the operator still has to take, each with its command. */
 function saySteps({ say, hints }: AccountSession, steps: readonly AccessStep[] = []): void {
   for (const { says, next } of steps)
-    say(next === undefined ? says : `${says}: ${hints.other(next.command, next.args)}`);
+    say(next === undefined ? says : `${says}: ${hints.other(next.command, next.args).text}`);
 }
 
 async function enable({ session, given, place }: At, confirm: Confirm): Promise<void> {

@@ -20,7 +20,7 @@ import { description, instances } from '../../testing/test-session.js';
 import { releaseName, writeDeployment } from '../../state/deployment-record.js';
 import { applyChange, planChange } from './plan-and-apply.js';
 import { readProvisionedChange } from './provisioned-change.js';
-import { rollBackDefined } from '../rollback/rollback-defined.js';
+import { rollBackDefined } from '../rollback/run.js';
 import { repairDefined, admitStep } from '../../testing/run-commands.js';
 
 const fakes = vi.hoisted(() => ({

@@ -12,7 +12,7 @@ import { readDeployment, releaseName, writeDeployment } from '../../state/deploy
 import { applyChange } from './plan-and-apply.js';
 import { prepareSession } from '../prepare-session.js';
 import { readProvisionedChange } from './provisioned-change.js';
-import { rollBackDefined } from '../rollback/rollback-defined.js';
+import { rollBackDefined } from '../rollback/run.js';
 import { loadRecordedSession } from '../../locate/recorded-sessions.js';
 import { repairDefined, admitStep } from '../../testing/run-commands.js';
 

@@ -1,14 +1,9 @@
-import type { PlanBasis } from './saved-plan.js';
-import type { ApplyOptions } from '../api.js';
+import type { ApplyOptions } from './plan-and-apply.js';
 import type { Command, RunOptions } from '../command.js';
-import { noBackupOption, rehearsalOption, rolloutOptions, yesOption } from '../options.js';
+import { noBackupOption, rehearsalOption, rolloutOptions, yesOption, longChange } from '../options.js';
 
 /** The request of `apply`. */
-export interface CommandRequest
-  extends RunOptions, Pick<ApplyOptions, 'backup' | 'rehearsal' | 'skipRehearsal'> {
-  /** The inputs of an approved plan, or the path of a saved one. */
-  readonly saved?: PlanBasis | string | undefined;
-}
+export type CommandRequest = Omit<ApplyOptions, 'confirm'> & RunOptions;
 
 /** The command `apply`. */
 export const applyCommand: Command<CommandRequest> = {
@@ -34,10 +29,8 @@ export const applyCommand: Command<CommandRequest> = {
     noBackupOption,
     ...rolloutOptions,
   ],
-  json: 'result',
-  progress: 'steps',
+  ...longChange,
   scope: 'whole',
   definition: 'own',
-  credentials: 'to-last',
   load: () => import('./run.js'),
 };

@@ -11,7 +11,7 @@ import { stateKey, terraformState } from '../../testing/recorded-session.js';
 import { description } from '../../testing/test-session.js';
 import type { DefinedCluster } from '../../locate/defined-cluster.js';
 import { releaseName, writeDeployment } from '../../state/deployment-record.js';
-import { definedHints } from '../../locate/defined-hints.js';
+import { definedHints } from '../../locate/hints.js';
 import { applyChange } from './plan-and-apply.js';
 import { readProvisionedChange } from './provisioned-change.js';
 

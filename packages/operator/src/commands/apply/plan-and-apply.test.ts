@@ -6,7 +6,7 @@ import { type RehearsalRecord, writeRehearsalRecord } from '../../definition/reh
 import { digestOf } from '../../definition/resolved.js';
 import { moultBuild } from '../../definition/moult-build.js';
 import { folderWith, resolved } from '../../testing/definitions.js';
-import { definedHints } from '../../locate/defined-hints.js';
+import { definedHints } from '../../locate/hints.js';
 import { applyChange, type Change, planChange } from './plan-and-apply.js';
 import type { PlanBasis } from './saved-plan.js';
 

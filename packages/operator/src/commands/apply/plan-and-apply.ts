@@ -90,11 +90,7 @@ export async function applyChange(change: Change, options: ApplyOptions): Promis
   const { cluster, say, basis, isResume } = change;
   const next = cluster.hints.other('plan');
   if (options.skipRehearsal?.trim() === '')
-    throw CommandFailed.of(
-      'invalid-input',
-      1,
-      '--skip-rehearsal needs a reason, which is recorded in the journal.',
-    );
+    throw CommandFailed.ofInput('--skip-rehearsal needs a reason, which is recorded in the journal.');
   await change.admit?.();
   const planned = await readApprovedBasis(options.saved, basis);
   const approved = digestOf(planned);

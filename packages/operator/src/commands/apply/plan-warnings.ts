@@ -18,7 +18,7 @@ export async function readPlanWarnings(
   const { images, definition, imageFolder, hints, service } = cluster;
   if (images === null) return [];
   const scripts = await compareGuestScripts(cluster);
-  const remedy = `A rehearsal uses the current ones. To update the image: ${hints.other('build', '--refresh')}`;
+  const remedy = `A rehearsal uses the current ones. To update the image: ${hints.other('build', '--refresh').text}`;
   return [
     ...(from === undefined ? [] : await readSystemWarnings(cluster, images, from)),
     ...seriesWarnings(images, definition.service, now),

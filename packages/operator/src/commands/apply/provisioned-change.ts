@@ -259,7 +259,7 @@ function sayEdits({ cluster, session, wanted, running }: Upgrading, from: Deploy
   if (after.authentication && !before.authentication)
     say(
       cautionLine(
-        `An existing cluster requires authentication only after: ${hints.other('access', 'enable')}`,
+        `An existing cluster requires authentication only after: ${hints.other('access', 'enable').text}`,
       ),
     );
 }

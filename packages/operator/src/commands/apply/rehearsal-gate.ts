@@ -48,8 +48,7 @@ export async function findRehearsalStatus(
   }
   const record = await readRehearsalRecord(file ?? rehearsalPath(home, change));
   if (record === null) {
-    if (file !== undefined)
-      throw CommandFailed.of('invalid-input', 1, `There is no rehearsal record ${file}.`);
+    if (file !== undefined) throw CommandFailed.ofInput(`There is no rehearsal record ${file}.`);
     return { kind: 'not-rehearsed', because: ['There is no record of a passed rehearsal of this change.'] };
   }
   const because = [

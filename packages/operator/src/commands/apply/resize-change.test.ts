@@ -19,7 +19,7 @@ import { description, instances } from '../../testing/test-session.js';
 import { refusedEdits } from './change-notes.js';
 import { writeDeployment } from '../../state/deployment-record.js';
 import { readProvisionedChange } from './provisioned-change.js';
-import { rollBackDefined } from '../rollback/rollback-defined.js';
+import { rollBackDefined } from '../rollback/run.js';
 import { destroy, admitStep } from '../../testing/run-commands.js';
 
 const added = description.nodes.slice(0, 2).map((node, at) => ({

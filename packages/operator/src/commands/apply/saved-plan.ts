@@ -1,5 +1,6 @@
 import { CommandFailed } from '@moult/service';
 import { z } from 'zod';
+import type { NextStep } from '@moult/service/internal';
 import { digestOf } from '../../definition/resolved.js';
 import { readJsonFile, writeJsonFile } from '../../definition/stored-json.js';
 import type { StackState } from '../../provisioned/session/stack-state.js';
@@ -54,7 +55,7 @@ export function savePlan(path: string, basis: PlanBasis, plan: unknown): Promise
 export async function readSavedPlan(path: string): Promise<PlanBasis> {
   const saved = await readJsonFile(path, schema, 'a saved plan');
   if (saved !== null) return saved.basis;
-  throw CommandFailed.of('invalid-input', 1, `There is no saved plan ${path}. Save one with plan --out.`);
+  throw CommandFailed.ofInput(`There is no saved plan ${path}. Save one with plan --out.`);
 }
 
 /** Describes a stack for {@link ignoreMovedSsh}. Resources count by id, because every refresh may rewrite their attributes. Pure. */
@@ -75,7 +76,7 @@ export function ignoreMovedSsh({ ssh, state }: PlanBasis, now: PlanBasis): PlanB
  * Refuses a plan whose inputs have changed. Safety rule: only the reviewed change is applied. `next` is the command that plans again.
  * @throws {CommandFailed} (4) naming each input that has changed.
  */
-export function refuseStalePlan(planned: PlanBasis, now: PlanBasis, next: string): void {
+export function refuseStalePlan(planned: PlanBasis, now: PlanBasis, next: NextStep): void {
   const keys = Object.keys(subjects) as (keyof typeof subjects)[];
   const changed = keys.filter((key) => String(planned[key]) !== String(now[key]));
   if (changed.length === 0) return;

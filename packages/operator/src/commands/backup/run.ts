@@ -30,9 +30,9 @@ export type BackupResult = BackupManifest | readonly ListedBackup[] | undefined;
 export function checkRequest({ what = [], keepDays = defaultKeepDays }: CommandRequest): void {
   const operands: Readonly<Record<string, number>> = { list: 1, delete: 2 };
   if (what[0] !== undefined && operands[what[0]] !== what.length)
-    throw CommandFailed.of('invalid-input', 1, 'Use backup, backup list or backup delete ID.');
+    throw CommandFailed.ofInput('Use backup, backup list or backup delete ID.');
   if (!Number.isInteger(keepDays) || keepDays < 1 || keepDays > 9_999)
-    throw CommandFailed.of('invalid-input', 1, '--keep-days must be a whole number from 1 to 9999.');
+    throw CommandFailed.ofInput('--keep-days must be a whole number from 1 to 9999.');
 }
 
 /** Takes a backup, lists the backups, or deletes one. */

@@ -1,14 +1,6 @@
 import { join } from 'node:path';
 import { EC2Client } from '@aws-sdk/client-ec2';
-import { newClients } from '@moult/aws';
-import {
-  ignoreFolder,
-  readCallerIdentity,
-  closeClients,
-  environmentSettings,
-  thisProcess,
-  withAllPages,
-} from '@moult/aws/internal';
+import { ignoreFolder, environmentSettings, thisProcess, withAllPages } from '@moult/aws/internal';
 import { build } from '@moult/image-builder';
 import {
   buildDirectories,
@@ -16,14 +8,13 @@ import {
   type BuildSettings,
   watchFor,
 } from '@moult/image-builder/internal';
-import type { CloudAccess } from '../../account/cloud-access.js';
 import { selectCloud } from '../../account/cloud-for.js';
 import { withVariables } from '../../account/command-setup.js';
-import { credentialsFailed } from '../../account/credentials-failed.js';
 import type { Config } from '../../account/settings/config.js';
 import { type DefinedCluster, definedConfig } from '../../locate/defined-cluster.js';
 import { buildImageDefinition } from '../../definition/image-definition.js';
 import type { Frontend } from '../../messages/frontend.js';
+import { openClients, readAccountId } from '../../account/open-account.js';
 
 /** The settings of a build that depend on the definition. */
 export type BakeSettings = Pick<BuildSettings, 'ec2' | 'kmsKey' | 'onSources' | 'tags'>;
@@ -65,7 +56,8 @@ export async function openBuildContext(
   const location = locationOf(first);
   const cloud = withVariables(await selectCloud(location, environment), environment);
   if (cloud.notice !== undefined) say(cloud.notice);
-  const account = await readAccountId(cloud);
+  using clients = openClients(cloud);
+  const account = await readAccountId(clients, cloud);
   const opened: EC2Client[] = [];
   return {
     account,
@@ -86,21 +78,6 @@ export async function openBuildContext(
       for (const ec2 of opened) ec2.destroy();
     },
   };
-}
-
-/**
- * Returns the id of the AWS account that the credentials belong to.
- * @throws {CommandFailed} (1) if they are missing or rejected.
- */
-export async function readAccountId(cloud: CloudAccess): Promise<string> {
-  const clients = newClients(cloud.client);
-  try {
-    return (await readCallerIdentity(clients.sts)).account;
-  } catch (error) {
-    throw credentialsFailed(error, cloud);
-  } finally {
-    closeClients(clients);
-  }
 }
 
 async function bake(

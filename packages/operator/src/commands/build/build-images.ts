@@ -1,4 +1,5 @@
 import { join, relative } from 'node:path';
+import { describeStep } from '@moult/service/internal';
 import {
   type DefinedCluster,
   resolveDefinedCluster,
@@ -90,7 +91,10 @@ export async function buildImages({
   }
   const files = [...run.changed].map((folder) => relative(invocation.folder, join(folder, lockFileName)));
   if (files.length > 0)
-    reportOutcome({ say, frontend }, { lines: [], next: `git add ${files.map(shellWord).join(' ')}` });
+    reportOutcome(
+      { say, frontend },
+      { lines: [], next: describeStep(`git add ${files.map(shellWord).join(' ')}`) },
+    );
   for (const one of toCopy) {
     const line = `${describeEnvironment(one)} needs another moult build, with credentials of the account ${one.access.account ?? ''}.`;
     reportOutcome({ say, frontend }, { lines: [line], next: one.hints.other('build') });

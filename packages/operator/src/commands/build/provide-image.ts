@@ -31,7 +31,7 @@ export async function provideImage(context: BuildContext, request: CopyRequest):
   await addTags(ec2, image, tags).catch((error: unknown) => {
     if (!(error instanceof Error && error.name === 'UnauthorizedOperation')) throw error;
     context.say(
-      `warning: ${image.ImageId ?? ''} keeps its old tags, because ec2:CreateTags is denied. Required permissions: ${cluster.hints.other('policy', '--images')}`,
+      `warning: ${image.ImageId ?? ''} keeps its old tags, because ec2:CreateTags is denied. Required permissions: ${cluster.hints.other('policy', '--images').text}`,
     );
   });
   const { definition, environment } = cluster;

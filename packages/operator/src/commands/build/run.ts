@@ -8,7 +8,7 @@ import type { BuildOptions } from '../api.js';
 /** Refuses options that exclude each other. */
 export function checkRequest({ refresh, locked }: BuildOptions): void {
   if (refresh === true && locked === true)
-    throw CommandFailed.of('invalid-input', 1, 'refresh and locked cannot be combined.');
+    throw CommandFailed.ofInput('refresh and locked cannot be combined.');
 }
 
 /** Builds, pins and copies the image of one cluster in one environment. */

@@ -9,6 +9,6 @@ export async function runAdopted(
   { account, cluster }: OpenAdopted,
   { image, snapshot }: CommandRequest,
 ): Promise<void> {
-  if (image === undefined) throw CommandFailed.of('invalid-input', 1, 'The option --image is required.');
+  if (image === undefined) throw CommandFailed.ofInput('The option --image is required.');
   await checkImage(account, cluster, await chooseAdoptedImage(account, cluster, image), snapshot);
 }

@@ -44,7 +44,7 @@ export async function runAdopted(
     members,
     findLeader: () => findLeaderPosition(opened.observationPorts.driver, opened.connection.nodes),
     secrets: new Map<string, string>(),
-    shell: account.hints.other('connect', '-- "$SHELL"'),
+    shell: account.hints.other('connect', '-- "$SHELL"').text,
   };
   const { environment, say, interrupts } = account;
   return await withTunnel(reached, { ...request, environment, say, stop: interrupts.first });

@@ -1,9 +1,8 @@
 import { requireCapability, CommandFailed, type ClusterConnection } from '@moult/service';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
-import { readStackState } from '../../provisioned/session/stack-state.js';
+import type { NextStep } from '@moult/service/internal';
 import {
-  stateLocation,
   clusterId,
   secretsOf,
   type AccountSession,
@@ -14,6 +13,7 @@ import { accessContext } from '../../provisioned/session/cluster-secrets.js';
 import { withTunnel, type ConnectRequest } from './with-tunnel.js';
 import { dialMember, findLeaderPosition } from '../../account/tunnel/dial-member.js';
 import type { OpenProvisioned } from '../command.js';
+import { requireStack } from '../../provisioned/session/require-stack.js';
 
 /** How many times `connect` waits for the SSH login, a few seconds each. Through a bastion, the first login takes longer than one attempt. */
 const tries = 5;
@@ -26,20 +26,13 @@ export async function runProvisioned(
   { session, variables: environment }: OpenProvisioned<MemberSession>,
   request: ConnectRequest,
 ): Promise<number> {
-  const { release, clients, hints, say, interrupts } = session;
+  const { release, hints, say, interrupts } = session;
   const { name } = release.service;
   const client = requireCapability(release.service, 'client');
   if (request.show !== undefined && client.page === undefined)
     throw CommandFailed.of('not-supported', 1, `${name} has no web UI.`);
   const id = clusterId(session);
-  const description = (await readStackState(clients.s3, stateLocation(session)))?.lastKnown ?? null;
-  if (description === null)
-    throw CommandFailed.of(
-      'no-cluster',
-      1,
-      `There is no cluster in ${id.environment}.`,
-      hints.other('create'),
-    );
+  const description = await requireStack(session, 'lastKnown');
   await using opened = await openObservedCluster(session, description);
   const { reach } = opened;
   await enter(reach, { port: client.port, description, next: hints.other('status') });
@@ -50,7 +43,7 @@ export async function runProvisioned(
     members,
     findLeader: () => findLeaderPosition(opened.observationPorts.driver, reach.nodes),
     secrets: await readClientSecrets(session, description, reach),
-    shell: hints.other('connect', '-- "$SHELL"'),
+    shell: hints.other('connect', '-- "$SHELL"').text,
   };
   return await withTunnel(reached, { ...request, environment, say, stop: interrupts.first });
 }
@@ -76,7 +69,7 @@ async function readClientSecrets(
 /** Waits until SSH reaches any one instance. That is enough, because the others may be about to be replaced. */
 async function enter(
   reach: ClusterConnection,
-  at: { readonly port: number; readonly description: ClusterDescription; readonly next: string },
+  at: { readonly port: number; readonly description: ClusterDescription; readonly next: NextStep },
 ): Promise<void> {
   let reasons: readonly string[] = [];
   for (let tried = 0; tried < tries; tried += 1) {

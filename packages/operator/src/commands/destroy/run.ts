@@ -52,7 +52,6 @@ import {
   splitForDestroy,
 } from './cluster-resources.js';
 import { removeEnvironment } from './remove-environment.js';
-import { isDefined } from '../../provisioned/release/desired-deployment.js';
 import type { OpenProvisioned } from '../command.js';
 
 /**
@@ -279,11 +278,13 @@ async function sayKept(session: AccountSession, deleteData: boolean): Promise<vo
   if (deleteData) {
     session.say(`${label} is gone, data included`);
     if (session.release.service.backup !== undefined)
-      session.say(`its backups and their images, if any, are kept: ${session.hints.other('backup', 'list')}`);
+      session.say(
+        `its backups and their images, if any, are kept: ${session.hints.other('backup', 'list').text}`,
+      );
     return;
   }
   const { staying } = splitForDestroy(await listOwnResources(session), false);
   for (const line of listByKind(`${label} is gone; kept:`, staying)) session.say(line);
-  const command = isDefined(session.release) ? 'apply' : 'create';
+  const command = session.hints.other('create').command ?? 'create';
   session.say(`${command} reuses the kept volumes; destroy --delete-data removes them`);
 }

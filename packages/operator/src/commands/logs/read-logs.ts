@@ -20,8 +20,8 @@ export async function readLogs(access: NodeAccess, onLine: LogListener, options:
   const failed = new AbortController();
   const signal = AbortSignal.any([access.signal, failed.signal]);
   let isReached = false;
-  const withSession: NodeAccess['withSession'] = (node, use) =>
-    access.withSession(node, (ssh) => {
+  const withLogin: NodeAccess['withLogin'] = (node, use) =>
+    access.withLogin(node, (ssh) => {
       isReached = true;
       return use(ssh);
     });
@@ -34,7 +34,7 @@ export async function readLogs(access: NodeAccess, onLine: LogListener, options:
     const position = { node, since, last: '' };
     while (!signal.aborted) {
       const failure = await readLog(
-        { ...access, withSession, signal },
+        { ...access, withLogin, signal },
         position,
         deliver,
         options.follow === true,
@@ -105,9 +105,7 @@ export function parseSince(given: string | undefined, now: Date): string {
   const ageMs = given === undefined ? Infinity : parseDuration(given);
   if (ageMs !== null) return new Date(Math.max(1_000, now.getTime() - ageMs)).toISOString().slice(0, -1);
   if (given?.includes('-') === true) return parsePointInTime(given, now, '--since').slice(0, -1);
-  throw CommandFailed.of(
-    'invalid-input',
-    1,
+  throw CommandFailed.ofInput(
     '--since must be an age like 30m, 2h or 7d, or a time like 2026-01-31T14:05:00Z.',
   );
 }

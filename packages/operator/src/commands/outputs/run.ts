@@ -1,25 +1,12 @@
-import { CommandFailed } from '@moult/service';
-import {
-  clusterLabel,
-  secretsOf,
-  readCurrentStackState,
-  type AccountSession,
-} from '../../provisioned/session/cluster-session.js';
+import { secretsOf, type AccountSession } from '../../provisioned/session/cluster-session.js';
 import { type Outputs, outputLines, readOutputs } from '../../provisioned/rollout/outputs.js';
 import { readPublishedStack } from '../../provisioned/rollout/published-nodes.js';
 import type { OpenProvisioned } from '../command.js';
+import { requireStack } from '../../provisioned/session/require-stack.js';
 
 /** Prints the cluster's outputs for other stacks and applications. Changes nothing. */
 export async function runProvisioned({ session }: OpenProvisioned<AccountSession>): Promise<Outputs> {
-  const description = (await readCurrentStackState(session))?.description ?? null;
-  if (description === null) {
-    throw CommandFailed.of(
-      'no-cluster',
-      1,
-      `There is no cluster in ${clusterLabel(session.config)}.`,
-      session.hints.other('create'),
-    );
-  }
+  const description = await requireStack(session);
   const found = await readOutputs(
     secretsOf(session).nodes,
     await readPublishedStack(session, description),

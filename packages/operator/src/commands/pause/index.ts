@@ -1,6 +1,6 @@
 import type { Command } from '../command.js';
-import type { RunControl } from '../resume/control-run.js';
 import { becauseOption, unusedYesOption } from '../options.js';
+import type { RunControl } from '../resume/index.js';
 
 /** The command `pause`. */
 export const pauseCommand: Command<RunControl> = {

@@ -9,14 +9,10 @@ import {
   rehearsalOption,
   serviceVersionOption,
 } from '../options.js';
+import type { PlanOptions } from '../apply/plan-and-apply.js';
 
 /** The request of `plan`. */
-export interface CommandRequest extends AdoptedOptions {
-  /** A file to save the plan in. */
-  readonly out?: string | undefined;
-  /** The path of a rehearsal record. */
-  readonly rehearsal?: string | undefined;
-}
+export type CommandRequest = AdoptedOptions & PlanOptions;
 
 /** A plan, and for a definition the inputs that `apply` compares. */
 export type PlanWithBasis = PlanResult & { readonly basis?: PlanBasis };

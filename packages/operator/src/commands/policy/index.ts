@@ -1,9 +1,12 @@
 import type { PolicyDocument } from '@moult/aws/internal';
-import type { PolicyRequest } from './provisioned-policy.js';
 import type { Command } from '../command.js';
 
 /** The request of `policy`. */
-export interface CommandRequest extends PolicyRequest {
+export interface CommandRequest {
+  /** The twelve-digit AWS account id. Default: that of the current credentials, or a wildcard if there are none. */
+  readonly account?: string | undefined;
+  /** Number of the part to print, from 1. Omit for the whole policy. */
+  readonly part?: number | undefined;
   /** Returns the additional policy for copying and tagging pinned images. */
   readonly images?: boolean | undefined;
   /** Includes the permissions for trial machines, which a definition always needs. */

@@ -43,11 +43,7 @@ export function policyToPrint(policy: PolicyDocument, part: number | undefined):
   }
   const chosen = parts[part - 1];
   if (chosen !== undefined) return chosen;
-  throw CommandFailed.of(
-    'invalid-input',
-    1,
-    `--part: this policy has no part ${String(part)}. Use ${flags.join(' or ')}.`,
-  );
+  throw CommandFailed.ofInput(`--part: this policy has no part ${String(part)}. Use ${flags.join(' or ')}.`);
 }
 
 type Statement = PolicyDocument['Statement'][number];

@@ -1,17 +1,10 @@
-import { newClients } from '@moult/aws';
-import {
-  listAvailableZones,
-  readCallerIdentity,
-  type Clients,
-  closeClients,
-  findNewestBase,
-} from '@moult/aws/internal';
+import { listAvailableZones, readCallerIdentity, type Clients, findNewestBase } from '@moult/aws/internal';
 import { chooseImage } from '../../provisioned/session/choose-image.js';
 import { readStackState } from '../../provisioned/session/stack-state.js';
 import { type ClusterSession, stateLocation, clusterId } from '../../provisioned/session/cluster-session.js';
 import { chooseZonesForType, createInstanceTypeLookup } from '../../provisioned/session/instance-type.js';
 import { loginFor } from '../../account/login.js';
-import { credentialsFailed } from '../../account/credentials-failed.js';
+import { credentialsFailed, openClients } from '../../account/open-account.js';
 import type { SessionOptions } from '../../provisioned/session/open-session.js';
 import { chooseStateBucket, requireBucket, type StateBucket } from '../../account/state-bucket.js';
 import { type Finding, findingLine } from '../../provisioned/preflight/finding.js';
@@ -23,16 +16,12 @@ import { accountCheckOf } from '../../provisioned/rollout/provisioned-cluster.js
 
 /** Checks that an account is ready for this release, and prints one line per finding. Changes nothing. */
 export async function runInAccount(parts: SessionOptions): Promise<readonly Finding[]> {
-  const clients = newClients(parts.cloud.client);
-  try {
-    const findings = await runPreflightChecks(parts, clients);
-    for (const finding of findings) parts.say(findingLine(finding));
-    if (findings.some(({ state }) => state === 'refused'))
-      reportOutcome(parts, { lines: [], reasons: ['account-not-ready'] });
-    return findings;
-  } finally {
-    closeClients(clients);
-  }
+  using clients = openClients(parts.cloud);
+  const findings = await runPreflightChecks(parts, clients);
+  for (const finding of findings) parts.say(findingLine(finding));
+  if (findings.some(({ state }) => state === 'refused'))
+    reportOutcome(parts, { lines: [], reasons: ['account-not-ready'] });
+  return findings;
 }
 
 /** Runs the preflight checks with the given clients. */

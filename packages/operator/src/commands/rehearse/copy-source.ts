@@ -1,5 +1,4 @@
-import { DescribeVolumesCommand } from '@aws-sdk/client-ec2';
-import { type BackupManifest, tagKeys } from '@moult/aws/internal';
+import type { BackupManifest } from '@moult/aws/internal';
 import type { ImageFacts } from '@moult/report/internal';
 import { CommandFailed, requireCapability } from '@moult/service';
 import type { CloudAccess } from '../../account/cloud-access.js';
@@ -8,18 +7,14 @@ import { backupsOf } from '../../backup/stored-backups.js';
 import type { ClusterSource } from '../../definition/resolved.js';
 import { throwawayName } from './throwaway.js';
 import { chooseImage } from '../../provisioned/session/choose-image.js';
-import {
-  clusterId,
-  clusterLabel,
-  recordsOf,
-  type AccountSession,
-} from '../../provisioned/session/cluster-session.js';
+import { clusterLabel, recordsOf, type AccountSession } from '../../provisioned/session/cluster-session.js';
 import { describeImageFacts } from '../../rollout/report/image-facts.js';
 import type { DefinedCluster } from '../../locate/defined-cluster.js';
 import { toDeployment } from '../../locate/defined-release.js';
 import { type Deployed, readStoredSource, settledDeployment } from '../../state/deployment-record.js';
 import { readRunning } from '../../locate/running.js';
 import { resolveWantedDeployment } from '../../locate/recorded-sessions.js';
+import { listInitialisedVolumes } from '../../provisioned/stack/initialised-volumes.js';
 
 /** The inputs of a rehearsal on a copy of an environment's data. */
 export interface CopySource {
@@ -86,12 +81,5 @@ async function readImageFacts(
 }
 
 async function readLargestVolumeSize(session: AccountSession): Promise<number> {
-  const { environment, cluster } = clusterId(session);
-  const Filters = [
-    { Name: `tag:${tagKeys.environment}`, Values: [environment] },
-    { Name: `tag:${tagKeys.cluster}`, Values: [cluster] },
-    { Name: 'tag-key', Values: [tagKeys.initialised] },
-  ];
-  const { Volumes = [] } = await session.clients.ec2Reads.send(new DescribeVolumesCommand({ Filters }));
-  return Math.max(0, ...Volumes.map(({ Size = 0 }) => Size));
+  return Math.max(0, ...(await listInitialisedVolumes(session)).map(({ Size = 0 }) => Size));
 }

@@ -135,7 +135,7 @@ async function keep({ session, login }: Throwaway): Promise<KeptEnvironment> {
     environment,
     identity,
     loginUser: requireProvisioning(session.release).loginUser,
-    commands: { status: hints.other('status'), destroy: hints.other('destroy', '--yes') },
+    commands: { status: hints.other('status').text, destroy: hints.other('destroy', '--yes').text },
   };
 }
 

@@ -1,6 +1,6 @@
 import type { RenewalMode } from '../api.js';
 import type { Command, RunOptions } from '../command.js';
-import { rolloutOptions, unusedYesOption } from '../options.js';
+import { rolloutOptions, unusedYesOption, longChange } from '../options.js';
 
 /** The request of `renew-certificates`. */
 export type CommandRequest = RunOptions &
@@ -56,8 +56,6 @@ export const renewCertificatesCommand: Command<CommandRequest> = {
     ...rolloutOptions,
     unusedYesOption,
   ],
-  json: 'result',
-  progress: 'steps',
-  credentials: 'to-last',
+  ...longChange,
   load: () => import('./run.js'),
 };

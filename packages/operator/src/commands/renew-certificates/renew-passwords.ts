@@ -1,16 +1,13 @@
 import { parameterFolders } from '@moult/aws/internal';
-import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type PasswordRotation } from '@moult/service';
 import { isWaitedFor, observeUntilHealthy } from '../../rollout/observe-until-healthy.js';
 import { nodesOf } from '../../provisioned/engine/release-of.js';
 import {
   type ClusterSession,
-  readCurrentStackState,
   clusterId,
   secretsOf,
   type CommandSession,
-  type AccountSession,
 } from '../../provisioned/session/cluster-session.js';
 import { openObservedCluster } from '../../provisioned/rollout/open-run.js';
 import { openSsh } from '../../provisioned/rollout/open-ssh.js';
@@ -25,6 +22,7 @@ import { withClusterLease } from '../../provisioned/stack/with-cluster-lease.js'
 import { accessFailure, readGrants } from '../access/run.js';
 import { listRunning } from './replace-expired.js';
 import { requireLogins } from '../../provisioned/rollout/rejected-logins.js';
+import { requireStack } from '../../provisioned/session/require-stack.js';
 
 /** How often members are observed after the change, at least a second apart, because it may still be replicating. */
 const observationsAfter = 30;
@@ -47,7 +45,7 @@ export async function renewPasswords(given: ClusterSession): Promise<void> {
       `${service.name} of ${name} has no passwords that this command rotates.`,
     );
   const users = await runUnderLease(from, async (session) => {
-    const description = await requireCluster(session);
+    const description = await requireStack(session);
     await requireLogins(session, description, ['health']);
     await using opened = await openObservedCluster(session, description);
     const answer = await renew(accessContext(secretsOf(session), description, opened.reach, session.now()));
@@ -68,14 +66,6 @@ function runUnderLease<Value>(
   );
 }
 
-/** Reads the cluster's stack. Throws {@link CommandFailed} (1) if there is none. */
-export async function requireCluster(session: AccountSession): Promise<ClusterDescription> {
-  const description = (await readCurrentStackState(session))?.description ?? null;
-  if (description !== null) return description;
-  const because = `There is no cluster in ${session.config.environment}.`;
-  throw CommandFailed.of('no-cluster', 1, because, session.hints.other('create'));
-}
-
 async function rotateNodePasswords(from: CommandSession, rotation: PasswordRotation): Promise<void> {
   const { say, hints } = from;
   await openSsh(from);
@@ -85,9 +75,9 @@ async function rotateNodePasswords(from: CommandSession, rotation: PasswordRotat
   say(
     (await readGrants(from)).length === 0
       ? 'Roles that you created keep their passwords.'
-      : `Applications keep their passwords. To change one, run ${hints.other('access', 'issue NEW-NAME --prefix ITS-PREFIX')}, deploy the files, and end the old name's access.`,
+      : `Applications keep their passwords. To change one, run ${hints.other('access', 'issue NEW-NAME --prefix ITS-PREFIX').text}, deploy the files, and end the old name's access.`,
   );
-  const stack = await requireCluster(from);
+  const stack = await requireStack(from);
   await using opened = await openObservedCluster(from, stack);
   if (
     isWaitedFor(
@@ -105,7 +95,7 @@ async function rotateNodePasswords(from: CommandSession, rotation: PasswordRotat
 }
 
 async function changePasswords(session: ClusterSession, rotation: PasswordRotation): Promise<void> {
-  const [stack, stores] = [await requireCluster(session), secretsOf(session)];
+  const [stack, stores] = [await requireStack(session), secretsOf(session)];
   const begun = await readNextPasswords(stores.operators);
   await using opened = await openObservedCluster(session, stack);
   const seen = await observeUntilHealthy(opened.observationPorts, {

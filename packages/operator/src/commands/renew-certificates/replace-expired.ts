@@ -46,7 +46,7 @@ export async function replaceExpired(given: ClusterSession): Promise<boolean> {
   say(
     (await readGrants(session)).length === 0
       ? `Give every application the new ca.pem, from the SSM parameter ${secretsOf(session).nodes.path}-outputs/authority.`
-      : `Issue new credentials to each application: ${hints.other('access', 'issue NAME')}`,
+      : `Issue new credentials to each application: ${hints.other('access', 'issue NAME').text}`,
   );
   if (!isHealthy)
     throw CommandFailed.of(

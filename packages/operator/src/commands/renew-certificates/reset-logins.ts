@@ -1,7 +1,6 @@
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type LoginSupport, poll } from '@moult/service';
-import { requireCluster } from './renew-passwords.js';
 import { openObservedCluster } from '../../provisioned/rollout/open-run.js';
 import { openSsh } from '../../provisioned/rollout/open-ssh.js';
 import { admitSession } from '../../provisioned/session/admit-session.js';
@@ -14,6 +13,7 @@ import {
 } from '../../provisioned/session/cluster-session.js';
 import { withClusterLease } from '../../provisioned/stack/with-cluster-lease.js';
 import { type TestedLogin, testLogins } from '../../provisioned/rollout/test-logins.js';
+import { requireStack } from '../../provisioned/session/require-stack.js';
 
 /** A reset takes seconds to replicate, and to expire from the members' caches. */
 const acceptWait = { everyMs: 2_000, deadlineMs: 120_000 } as const;
@@ -33,7 +33,7 @@ export async function resetLogins(given: ClusterSession): Promise<void> {
 
 async function resetRejected(leased: LeasedSession, support: LoginSupport): Promise<void> {
   const { session } = leased;
-  const stack = await requireCluster(session);
+  const stack = await requireStack(session);
   const tested = await testLogins(session, stack);
   const rejected = tested.filter(({ verdict }) => verdict === 'rejected');
   if (rejected.length === 0) {
@@ -57,7 +57,7 @@ async function resetRejected(leased: LeasedSession, support: LoginSupport): Prom
   const { provisioning, access } = session.release.service;
   const option = (provisioning?.passwords ?? access?.renewPasswords) && '--passwords';
   session.say(
-    `If a stored secret has leaked, rotate it now: ${session.hints.other('renew-certificates', option)}`,
+    `If a stored secret has leaked, rotate it now: ${session.hints.other('renew-certificates', option).text}`,
   );
 }
 

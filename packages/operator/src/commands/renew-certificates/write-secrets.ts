@@ -1,5 +1,6 @@
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { type ClusterConnection, CommandFailed, type Rotation, type RotationContext } from '@moult/service';
+import type { NextStep } from '@moult/service/internal';
 import { openSsh } from '../../provisioned/rollout/open-ssh.js';
 import {
   stateLocation,
@@ -73,7 +74,12 @@ function buildContext(
   const { hints, say } = session;
   const operators = (): ReturnType<typeof openAllowedOperatorSecrets> =>
     openAllowedOperatorSecrets(secretsOf(session));
-  return { description, reach, operators, typed: hints, say, now: session.now().getTime() };
+  const suggest = (command: string, args?: string): NextStep => hints.other(command, args);
+  const typed = {
+    again: hints.again.text,
+    other: (command: string, args?: string) => suggest(command, args).text,
+  };
+  return { description, reach, operators, typed, suggest, say, now: session.now().getTime() };
 }
 
 async function describe(session: AccountSession): Promise<ClusterDescription> {

@@ -1,5 +1,5 @@
 import type { Command, RunOptions } from '../command.js';
-import { rolloutOptions, unusedYesOption } from '../options.js';
+import { rolloutOptions, unusedYesOption, longChange } from '../options.js';
 
 /** The command `repair`. */
 export const repairCommand: Command<RunOptions> = {
@@ -10,9 +10,7 @@ export const repairCommand: Command<RunOptions> = {
   clusters: ['provisioned'],
   spellings: ['defined'],
   options: [...rolloutOptions, unusedYesOption],
-  json: 'result',
-  progress: 'steps',
-  credentials: 'to-last',
+  ...longChange,
   admission: () => 'create',
   load: () => import('./run.js'),
 };

@@ -1,5 +1,5 @@
 import type { Command, RunOptions } from '../command.js';
-import { rolloutOptions } from '../options.js';
+import { rolloutOptions, longChange } from '../options.js';
 
 /** The request of `replace`. */
 export interface CommandRequest extends RunOptions {
@@ -21,9 +21,7 @@ export const replaceCommand: Command<CommandRequest> = {
     { flags: '--yes', says: 'do not ask for confirmation before a rebuild' },
     ...rolloutOptions,
   ],
-  json: 'result',
-  progress: 'steps',
+  ...longChange,
   definition: 'own',
-  credentials: 'to-last',
   load: () => import('./run.js'),
 };

@@ -1,6 +1,6 @@
 import type { RestoreRequest } from '../../backup/restore.js';
 import type { Command } from '../command.js';
-import { yesOption } from '../options.js';
+import { yesOption, longChange } from '../options.js';
 
 /** The request of `restore`. */
 export interface CommandRequest extends Partial<Pick<RestoreRequest, 'from' | 'fromSurvivor' | 'id' | 'to'>> {
@@ -35,10 +35,8 @@ export const restoreCommand: Command<CommandRequest> = {
     { flags: '--abandon', says: 'abandon an unfinished restore without undoing it' },
     yesOption,
   ],
-  json: 'result',
-  progress: 'steps',
+  ...longChange,
   scope: 'whole',
   definition: 'own',
-  credentials: 'to-last',
   load: () => import('./run.js'),
 };

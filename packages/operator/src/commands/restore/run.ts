@@ -1,7 +1,17 @@
+import { createOldImageRefusal } from '../../backup/point-in-time.js';
+import { assignCommand } from '../../provisioned/session/admit-session.js';
+import type { ClusterSession } from '../../provisioned/session/cluster-session.js';
+import type { DefinedCluster } from '../../locate/defined-cluster.js';
+import { applyChange } from '../apply/plan-and-apply.js';
+import { readProvisionedChange } from '../apply/provisioned-change.js';
+import { applyClusterSettings } from '../apply/settings-change.js';
 import { abandonRestore } from '../../backup/abandon-restore.js';
-import { restore } from '../../backup/restore.js';
-import { restoreDefined } from './restore-defined.js';
-import { loadRecordedSession } from '../../locate/recorded-sessions.js';
+import { restore, type RestoreRequest } from '../../backup/restore.js';
+import {
+  loadRecordedSession,
+  resolveWantedDeployment,
+  deployedSession,
+} from '../../locate/recorded-sessions.js';
 import type { OpenProvisioned } from '../command.js';
 import type { CommandRequest } from './index.js';
 
@@ -16,4 +26,43 @@ export async function runProvisioned(
     return restoreDefined(definition, session, request);
   const running = definition === null ? session : await loadRecordedSession(definition, session);
   return abandon === true ? abandonRestore(running) : restore(running, request);
+}
+
+/** Restores a cluster with the definition that it runs. If it has no instances, it is first created from the working tree's definition. */
+export async function restoreDefined(
+  cluster: DefinedCluster,
+  opened: ClusterSession,
+  request: Omit<RestoreRequest, 'creator'>,
+): Promise<void> {
+  const creator: RestoreRequest['creator'] = async () => {
+    requireCopySupport(cluster, request);
+    const to = await resolveWantedDeployment(cluster, opened);
+    const target: ClusterSession = { ...opened, isRestoreTarget: true };
+    return {
+      session: deployedSession(cluster, target, { to, from: null }),
+      // Skips the confirmation prompt of `apply`, because the user's confirmation of the restore covered creating the cluster.
+      create: async () =>
+        applyChange(await readProvisionedChange(cluster, assignCommand(target, 'restore')), {
+          confirm: () => Promise.resolve(true),
+        }),
+    };
+  };
+  await restore(await loadRecordedSession(cluster, opened), { ...request, creator });
+  // A backup brings its own cluster settings.
+  return applyClusterSettings(await loadRecordedSession(cluster, opened), 'exempt');
+}
+
+/**
+ * Refuses to create a copy from another environment's archive with an image that cannot read it. Pure.
+ * @throws {CommandFailed} (4)
+ */
+function requireCopySupport(
+  { environment, service, pinned, hints }: DefinedCluster,
+  { from, to }: Pick<RestoreRequest, 'from' | 'to'>,
+): void {
+  const program = service.backup?.archive?.copyProgram;
+  if (to === undefined || (from ?? environment) === environment || program === undefined || pinned === null)
+    return;
+  if (pinned.guestScripts?.[program] === undefined)
+    throw createOldImageRefusal(`The pinned image ${pinned.imageId}`, hints);
 }

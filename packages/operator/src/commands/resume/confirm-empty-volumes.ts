@@ -24,7 +24,7 @@ export async function confirmEmptyVolumes(
   for (const volume of volumes) {
     if (!own.includes(volume)) {
       const because = `The cluster has no data volume ${JSON.stringify(volume)}. Its volumes are ${own.join(', ')}.`;
-      throw CommandFailed.of('invalid-input', 1, because);
+      throw CommandFailed.ofInput(because);
     }
     const { kind } = await readFormatStage(ec2Reads, volume);
     if (kind === 'initialised' || kind === 'from-snapshot') {

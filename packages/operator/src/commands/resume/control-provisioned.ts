@@ -15,18 +15,13 @@ import { recordsOf, runnerOf, type ClusterSession } from '../../provisioned/sess
 import type { StackRequest } from '../../provisioned/stack/stack-request.js';
 import { withClusterLease } from '../../provisioned/stack/with-cluster-lease.js';
 import { confirmEmptyVolumes } from './confirm-empty-volumes.js';
-
-/** The options of {@link control}. */
-interface ControlOptions extends Pick<StackRequest, 'onResized'> {
-  /** With `resume`: the volumes that never held data. */
-  readonly format?: readonly string[] | undefined;
-}
+import type { RunControl } from './index.js';
 
 /** Pauses, resumes or aborts the unfinished run of a provisioned cluster. An abort also ends a resize that has no run. */
 export async function control(
   session: ClusterSession,
   request: ControlRequest,
-  { format, onResized }: ControlOptions = {},
+  { format, onResized }: Pick<RunControl, 'format'> & Pick<StackRequest, 'onResized'> = {},
 ): Promise<void> {
   const cluster = await readProvisioned(session, { request: { onResized } });
   const { stack, situation, last } = cluster;

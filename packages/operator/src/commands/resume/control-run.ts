@@ -1,18 +1,15 @@
+import type { RunPurpose } from '@moult/aws/internal';
+import { observeCurrentRun, runUnderWay } from '../../state/current-run.js';
+import { purposeByIntent } from '../../state/unfinished.js';
+import { recordsOf, type ClusterSession } from '../../provisioned/session/cluster-session.js';
+import { recordSize } from '../apply/record-deployment.js';
+import { applyClusterSettings, controlSettings, type Disruption } from '../apply/settings-change.js';
 import { withManagedAdopted } from '../../adopted/with-managed.js';
-import { controlDefined } from './control-defined.js';
 import { control } from './control-provisioned.js';
 import { type ControlRequest, controlRun } from '../../rollout/control-run.js';
 import { checkBackup } from '../check-backup.js';
-import type { Implementation, RunOptions } from '../command.js';
-
-/** The request of `pause`, `resume` and `abort`. */
-export interface RunControl extends RunOptions {
-  readonly because: string;
-  /** Raised deadlines (ms) by step. The key `member` raises the setting `memberMs`. */
-  readonly deadline?: Readonly<Record<string, number>> | undefined;
-  /** The volumes that never held data, and so may be formatted. */
-  readonly format?: readonly string[] | undefined;
-}
+import type { Implementation } from '../command.js';
+import type { RunControl } from './index.js';
 
 /** Implements a command that pauses, resumes or aborts the unfinished run. */
 export function implementControl(kind: ControlRequest['kind']): Implementation<RunControl, void> {
@@ -31,4 +28,27 @@ export function implementControl(kind: ControlRequest['kind']): Implementation<R
     runAdopted: (adopted, request) =>
       withManagedAdopted(adopted, request, (managed) => controlRun(managed, toRequest(request))),
   };
+}
+
+/** How a resumed run is followed by the cluster settings, as the command that began it would have done. Null if it is not. */
+const settingsAfter: Readonly<Record<RunPurpose, Disruption | null>> = {
+  creation: 'exempt',
+  rollback: 'exempt',
+  upgrade: 'planned',
+  repair: null,
+  resize: null,
+  rotation: null,
+};
+
+/** Pauses, resumes or aborts the unfinished run, or else the unfinished change of cluster settings. `format` names volumes that never held data. */
+export async function controlDefined(
+  session: ClusterSession,
+  request: ControlRequest,
+  format?: readonly string[],
+): Promise<void> {
+  if (await controlSettings(session, request)) return;
+  const run = runUnderWay(await observeCurrentRun(recordsOf(session)));
+  await control(session, request, { format, onResized: recordSize });
+  const disruption = run === null ? null : settingsAfter[run.purpose ?? purposeByIntent[run.intent]];
+  if (request.kind === 'resume' && disruption !== null) await applyClusterSettings(session, disruption);
 }

@@ -1,6 +1,14 @@
-import type { Command } from '../command.js';
-import type { RunControl } from './control-run.js';
-import { acceptLossOption, becauseOption, noWritesOption, unusedYesOption } from '../options.js';
+import type { Command, RunOptions } from '../command.js';
+import { acceptLossOption, becauseOption, noWritesOption, unusedYesOption, longChange } from '../options.js';
+
+/** The request of `pause`, `resume` and `abort`. */
+export interface RunControl extends RunOptions {
+  readonly because: string;
+  /** Raised deadlines (ms) by step. The key `member` raises the setting `memberMs`. */
+  readonly deadline?: Readonly<Record<string, number>> | undefined;
+  /** The volumes that never held data, and so may be formatted. */
+  readonly format?: readonly string[] | undefined;
+}
 
 /** The command `resume`. */
 export const resumeCommand: Command<RunControl> = {
@@ -25,8 +33,6 @@ export const resumeCommand: Command<RunControl> = {
     unusedYesOption,
     noWritesOption,
   ],
-  json: 'result',
-  progress: 'steps',
-  credentials: 'to-last',
+  ...longChange,
   load: async () => (await import('./control-run.js')).implementControl('resume'),
 };

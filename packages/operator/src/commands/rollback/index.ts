@@ -1,5 +1,5 @@
 import type { Command, RunOptions } from '../command.js';
-import { rolloutOptions, unusedYesOption } from '../options.js';
+import { rolloutOptions, unusedYesOption, longChange } from '../options.js';
 
 /** The request of `rollback`. */
 export interface CommandRequest extends RunOptions {
@@ -32,9 +32,7 @@ export const rollbackCommand: Command<CommandRequest> = {
     { ...unusedYesOption, spellings: ['adopted'] },
     ...rolloutOptions,
   ],
-  json: 'result',
-  progress: 'steps',
+  ...longChange,
   definition: 'own',
-  credentials: 'to-last',
   load: () => import('./run.js'),
 };

@@ -1,18 +1,10 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { GetBucketEncryptionCommand, GetBucketLifecycleConfigurationCommand } from '@aws-sdk/client-s3';
-import { newClients } from '@moult/aws';
-import {
-  readCallerIdentity,
-  type Clients,
-  closeClients,
-  findProfile,
-  packageCommand,
-} from '@moult/aws/internal';
+import { type Clients, findProfile, packageCommand } from '@moult/aws/internal';
 import { type AccountSpec, defaultProfile, synthesiseAccount } from '@moult/cluster-stack/internal';
 import type { CloudAccess } from '../../account/cloud-access.js';
 import { readStackState } from '../../provisioned/session/stack-state.js';
-import { credentialsFailed } from '../../account/credentials-failed.js';
 import { defaultStateBucket } from '../../account/default-state-bucket.js';
 import { verifyBucketOwner } from '../../account/state-bucket.js';
 import type { Interrupts } from '../../messages/interrupts.js';
@@ -23,6 +15,7 @@ import { findTerraform } from '../../provisioned/terraform/find-terraform.js';
 import { lockedSentence, lockHolderIn } from '../../provisioned/terraform/state-locked.js';
 import { Terraform } from '../../provisioned/terraform/terraform.js';
 import { keepOutOfGit } from '../../rollout/local-files.js';
+import { openClients, readAccountId } from '../../account/open-account.js';
 
 /** The inputs of the account setup. */
 export interface SetupParts {
@@ -51,35 +44,29 @@ const newBucketNotice =
 export async function setUpAccount(parts: SetupParts): Promise<AccountSetup> {
   const { cloud, region, say } = parts;
   if (cloud.notice !== undefined) say(cloud.notice);
-  const clients = newClients(cloud.client);
-  try {
-    const { account } = await readCallerIdentity(clients.sts).catch((error: unknown) => {
-      throw credentialsFailed(error, cloud);
-    });
-    const bucket = parts.stateBucket ?? defaultStateBucket(account, region);
-    const exists = (await verifyBucketOwner(clients, { name: bucket, owner: account })) === 'exists';
-    const state = exists ? await readStackState(clients.s3, { bucket, key: 'terraform/setup' }) : null;
-    const { permissionsBoundary } = parts;
-    const bounded = permissionsBoundary === undefined ? {} : { permissionsBoundary };
-    const spec = { region, stateBucket: bucket, ...bounded };
-    // Looks for an existing IAM role and instance profile to import: IAM is global, so the setup of another region may have created them.
-    const global = state === null ? await findExistingRole(clients) : [];
-    if (global.length > 0) say(`${defaultProfile} exists, but is not in this Terraform state: importing it`);
-    if (exists) {
-      if (state === null) say(`${bucket} exists, but is not in the Terraform state: importing it`);
-      const adopt =
-        state === null ? (['bucket', ...(await listBucketRules(clients, bucket)), ...global] as const) : [];
-      await apply({ ...parts, account }, { ...spec, stateIn: 'bucket', adopt }, 'as-it-says');
-    } else {
-      await apply({ ...parts, account }, { ...spec, stateIn: 'folder', adopt: global }, 'as-it-says');
-      await apply({ ...parts, account }, { ...spec, stateIn: 'bucket', adopt: [] }, 'migrate');
-    }
-    if (state === null) say(newBucketNotice);
-    say(`account ${account} is set up in ${region}: state bucket ${bucket}, profile ${defaultProfile}`);
-    return { account, region, stateBucket: bucket, instanceProfile: defaultProfile };
-  } finally {
-    closeClients(clients);
+  using clients = openClients(cloud);
+  const account = await readAccountId(clients, cloud);
+  const bucket = parts.stateBucket ?? defaultStateBucket(account, region);
+  const exists = (await verifyBucketOwner(clients, { name: bucket, owner: account })) === 'exists';
+  const state = exists ? await readStackState(clients.s3, { bucket, key: 'terraform/setup' }) : null;
+  const { permissionsBoundary } = parts;
+  const bounded = permissionsBoundary === undefined ? {} : { permissionsBoundary };
+  const spec = { region, stateBucket: bucket, ...bounded };
+  // Looks for an existing IAM role and instance profile to import: IAM is global, so the setup of another region may have created them.
+  const global = state === null ? await findExistingRole(clients) : [];
+  if (global.length > 0) say(`${defaultProfile} exists, but is not in this Terraform state: importing it`);
+  if (exists) {
+    if (state === null) say(`${bucket} exists, but is not in the Terraform state: importing it`);
+    const adopt =
+      state === null ? (['bucket', ...(await listBucketRules(clients, bucket)), ...global] as const) : [];
+    await apply({ ...parts, account }, { ...spec, stateIn: 'bucket', adopt }, 'as-it-says');
+  } else {
+    await apply({ ...parts, account }, { ...spec, stateIn: 'folder', adopt: global }, 'as-it-says');
+    await apply({ ...parts, account }, { ...spec, stateIn: 'bucket', adopt: [] }, 'migrate');
   }
+  if (state === null) say(newBucketNotice);
+  say(`account ${account} is set up in ${region}: state bucket ${bucket}, profile ${defaultProfile}`);
+  return { account, region, stateBucket: bucket, instanceProfile: defaultProfile };
 }
 
 /** The role and profile that a killed run or another region's setup has created. */

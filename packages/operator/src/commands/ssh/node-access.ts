@@ -7,12 +7,9 @@ import { openMachineSessions } from '../../adopted/machine-sessions.js';
 import type { Adopted } from '../../adopted/with-managed.js';
 import { SshPools } from '../../provisioned/engine/open-cluster.js';
 import { buildConnectionTarget } from '../../provisioned/rollout/open-run.js';
-import {
-  clusterId,
-  readCurrentStackState,
-  type MemberSession,
-} from '../../provisioned/session/cluster-session.js';
+import { clusterId, type MemberSession } from '../../provisioned/session/cluster-session.js';
 import type { SshOptions } from '../api.js';
+import { requireStack } from '../../provisioned/session/require-stack.js';
 
 /** SSH access to a cluster's machines. It needs neither the lease nor a healthy member. */
 export interface NodeAccess {
@@ -22,7 +19,7 @@ export interface NodeAccess {
   /** The units of nodes that run another one. */
   readonly nodeUnits?: ReadonlyMap<string, string | undefined>;
   /** Logs in to the node's current machine, with a verified host key, for the duration of `use`. */
-  readonly withSession: <Value>(node: string, use: (ssh: SshSession) => Promise<Value>) => Promise<Value>;
+  readonly withLogin: <Value>(node: string, use: (ssh: SshSession) => Promise<Value>) => Promise<Value>;
   /** Sentences that may explain a failed login. */
   readonly advice: readonly string[];
   readonly say: (line: string) => void;
@@ -32,22 +29,22 @@ export interface NodeAccess {
 /** The limit (ms) of a login. It exceeds that of the SSH handshake, whose error names the cause. */
 const loginMs = 30_000;
 
-/** Creates the access to the machines of a cluster that Moult has created. Throws {@link CommandFailed} (1) if there is none. */
-export async function createProvisionedAccess(session: MemberSession): Promise<NodeAccess> {
-  const { clients, config, release, hints, say, interrupts } = session;
-  const stack = (await readCurrentStackState(session))?.lastKnown ?? null;
-  if (stack === null)
-    throw CommandFailed.of(
-      'no-cluster',
-      1,
-      `There is no cluster in ${config.environment}.`,
-      hints.other('status'),
-    );
+/** An open cluster of either kind. */
+export type NodeOwner = Adopted | { readonly session: MemberSession };
+
+/** Creates the access to a cluster's machines. Throws {@link CommandFailed} (1) if there is no cluster. */
+export async function createNodeAccess(owner: NodeOwner): Promise<NodeAccess> {
+  return 'session' in owner ? createProvisionedAccess(owner.session) : createAdoptedAccess(owner);
+}
+
+async function createProvisionedAccess(session: MemberSession): Promise<NodeAccess> {
+  const { clients, release, hints, say, interrupts } = session;
+  const stack = await requireStack(session, 'lastKnown');
   const target = await buildConnectionTarget(session, stack);
   return {
     nodes: stack.nodes.map(({ name }) => name),
     unit: release.service.name,
-    withSession: async (node, use) => {
+    withLogin: async (node, use) => {
       const volume = stack.nodes.find(({ name }) => name === node)?.volumeId;
       const instance = chooseInstance(
         await listClusterInstances(clients.ec2Reads, clusterId(session)),
@@ -63,8 +60,8 @@ export async function createProvisionedAccess(session: MemberSession): Promise<N
         : [
             `SSH to the machines is open to ${stack.choices.operatorCidr}.`,
             release.service.backup === undefined
-              ? `If that is not your address, this opens it to you: ${hints.other('upgrade')}`
-              : `If that is not your address, a backup opens it to you: ${hints.other('backup', '--keep-ssh')}`,
+              ? `If that is not your address, this opens it to you: ${hints.other('upgrade').text}`
+              : `If that is not your address, a backup opens it to you: ${hints.other('backup', '--keep-ssh').text}`,
           ],
     say,
     signal: interrupts.first,
@@ -93,7 +90,7 @@ export function createAdoptedAccess({ account, cluster }: Adopted): NodeAccess {
     nodes: cluster.nodes.map(({ name }) => name),
     unit: cluster.unit,
     nodeUnits: new Map(cluster.nodes.map(({ name, unit }) => [name, unit])),
-    withSession: async (node, use) => {
+    withLogin: async (node, use) => {
       // Each login has its own pool, because an upgrade replaces the root volume and its host keys.
       await using pool = await openMachineSessions(account, cluster, pins);
       return await use(
@@ -117,7 +114,7 @@ export async function runOnNode(
   const { signal } = access;
   let { advice } = access;
   try {
-    const ended = await access.withSession(node, async (ssh) => {
+    const ended = await access.withLogin(node, async (ssh) => {
       advice = [];
       return ssh.stream?.(command, { ...options, signal });
     });
@@ -141,5 +138,5 @@ export function findNode({ nodes }: NodeAccess, given: string): string {
     ? given
     : nodes.find((name) => name.toLowerCase() === given.toLowerCase());
   if (node !== undefined) return node;
-  throw CommandFailed.of('invalid-input', 1, `There is no node ${given}; the nodes are ${nodes.join(', ')}.`);
+  throw CommandFailed.ofInput(`There is no node ${given}; the nodes are ${nodes.join(', ')}.`);
 }

@@ -25,7 +25,8 @@ export async function readArchiveStatus(session: ClusterSession): Promise<Archiv
     (state) => judgeArchive(state, settings.baseBackupHours),
     (error: unknown) => unknownArchive(describeFailure(error)),
   );
-  for (const line of describeArchive(status, session.hints.other('build', '--refresh'))) session.say(line);
+  for (const line of describeArchive(status, session.hints.other('build', '--refresh').text))
+    session.say(line);
   return status;
 }
 

@@ -20,7 +20,7 @@ export async function readMissingIsolation(
   running: Running,
 ): Promise<readonly string[]> {
   const warnings = await Promise.all([
-    readMissingDenial(session, cluster.hints.other('apply')),
+    readMissingDenial(session, cluster.hints.other('apply').text),
     readOutdatedWorkflows(cluster.invocation.folder),
     readMissingDataProtections(cluster, session, running),
   ]);
@@ -85,6 +85,6 @@ async function checkData(
       typeof command === 'string'
         ? hints.other('ssh', `${node} -- ${shellWord(command)}`)
         : hints.other(command.name, command.args);
-    return `In this cluster, ${risk}. To prevent that, run: ${remedy}`;
+    return `In this cluster, ${risk}. To prevent that, run: ${remedy.text}`;
   });
 }

@@ -55,7 +55,7 @@ export async function readMissingProtections(
     ...listImageProtections(listRecipePaths(images)),
     ...listServiceProtections(service, session),
   ];
-  const remedy = `rebuild the image unless you already have, and apply it, which replaces every node: ${hints.other('build', '--refresh')}`;
+  const remedy = `rebuild the image unless you already have, and apply it, which replaces every node: ${hints.other('build', '--refresh').text}`;
   return describeMissing(session, running, protections, remedy);
 }
 
@@ -70,7 +70,7 @@ export function readMissingReleaseProtections(
     ...listServiceProtections(release.service, session),
   ];
   const commands = [hints.build?.(release.image) ?? [], hints.other('upgrade')].flat();
-  const remedy = `rebuild the image and upgrade to it, which replaces every node: ${commands.join(' && ')}`;
+  const remedy = `rebuild the image and upgrade to it, which replaces every node: ${commands.map(({ text }) => text).join(' && ')}`;
   return describeMissing(session, running, protections, remedy);
 }
 

@@ -110,7 +110,7 @@ function describeOverdue(
 ): string {
   const limit =
     isDefault === true ? `production needs one from the last ${maxAge}` : `backup.maxAge is ${maxAge}`;
-  return `warning: ${state}, but ${limit}. To take one: ${hints.other('backup')}`;
+  return `warning: ${state}, but ${limit}. To take one: ${hints.other('backup').text}`;
 }
 
 async function readCertificates(session: AccountSession): Promise<Monitoring['certificates']> {

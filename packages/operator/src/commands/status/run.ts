@@ -17,6 +17,7 @@ import type { ClusterStatus, NodeStatus } from '../results.js';
 import { chooseBackupLimit, readBackupStatus, readMonitoring } from './monitoring.js';
 import { describeWithWarnings } from './status-warnings.js';
 import type { AccountSession } from '../../provisioned/session/cluster-session.js';
+import { type WithStepTexts, withStepTexts } from '../../messages/command-hints.js';
 
 /** The current run, and the health of every member. */
 export type StatusResult = Omit<ClusterStatus, 'next'>;
@@ -25,14 +26,14 @@ export type StatusResult = Omit<ClusterStatus, 'next'>;
 export async function runProvisioned({
   definition,
   session,
-}: OpenProvisioned): Promise<Status & StatusResult> {
+}: OpenProvisioned): Promise<WithStepTexts<Status> & StatusResult> {
   const managed = await readProvisioned(session);
   const describe: typeof managed.describe = async () => {
     const details = await describeWithWarnings(session, managed, (running) =>
       definition === null
         ? [
             readMissingReleaseProtections(session, running),
-            readMissingDenial(session, session.hints.other('upgrade')),
+            readMissingDenial(session, session.hints.other('upgrade').text),
             readMissingDataProtections(
               { service: session.release.service, hints: session.hints },
               session,
@@ -53,7 +54,7 @@ export async function runProvisioned({
     return { ...details, ...(await monitoring) };
   };
   const status = await printClusterStatus({ ...managed, describe });
-  return { ...status, nodes: listProvisionedNodes(status) };
+  return { ...withStepTexts(status), nodes: listProvisionedNodes(status) };
 }
 
 /** A release reports its backup only in production. */
@@ -77,7 +78,7 @@ export function runAdopted(adopted: OpenAdopted): Promise<StatusResult> {
       : await readOutdatedWorkflows(definition.invocation.folder))
       account.say(`warning: ${warning}`);
     const status = await printClusterStatus(managed);
-    return { ...status, nodes: listAdoptedNodes(status) };
+    return { ...withStepTexts(status), nodes: listAdoptedNodes(status) };
   });
 }
 

@@ -1,4 +1,3 @@
-import { CommandFailed } from '@moult/service';
 import { observeAdopted } from '../../adopted/adopted-target.js';
 import { loadRecordedService } from '../../adopted/cluster/services.js';
 import { readManagedAdopted } from '../../adopted/managed-adopted.js';
@@ -6,13 +5,13 @@ import { openAdopted } from '../../adopted/open-adopted.js';
 import { nodesOf } from '../../provisioned/engine/release-of.js';
 import { openObservedCluster } from '../../provisioned/rollout/open-run.js';
 import { openSsh } from '../../provisioned/rollout/open-ssh.js';
-import { readProvisioned } from '../../provisioned/rollout/provisioned-cluster.js';
 import { requireLogins, restartUses } from '../../provisioned/rollout/rejected-logins.js';
 import { observeUntilHealthy } from '../../rollout/observe-until-healthy.js';
 import { type LeaderChange, switchOver, validateSwitchover } from '../../rollout/switchover/switch-over.js';
 import type { CommandRequest } from './index.js';
 import type { OpenAdopted, OpenProvisioned } from '../command.js';
-import type { CommandSession } from '../../provisioned/session/cluster-session.js';
+import { type CommandSession, runnerOf } from '../../provisioned/session/cluster-session.js';
+import { readRunningStack } from '../../backup/cluster-state.js';
 
 /** Moves the leader of a cluster that Moult created. */
 export async function runAdmitted(
@@ -20,11 +19,7 @@ export async function runAdmitted(
   { node }: CommandRequest,
 ): Promise<LeaderChange> {
   const { service } = session.release;
-  const { stack, situation, runner } = await readProvisioned(session);
-  if (stack === null || situation.kind === 'no-machines') {
-    const because = `No cluster runs in ${session.config.environment}.`;
-    throw CommandFailed.of('no-cluster', 4, because, session.hints.other('status'));
-  }
+  const stack = await readRunningStack(session);
   const nodes = nodesOf(stack);
   const names = nodes.map(({ name }) => name);
   validateSwitchover(service, names, node);
@@ -35,7 +30,7 @@ export async function runAdmitted(
   return await switchOver(
     {
       service,
-      runner,
+      runner: runnerOf(session),
       scope: session.operations,
       connection: opened.reach,
       clock: opened.observationPorts.clock,

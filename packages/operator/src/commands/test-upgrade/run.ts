@@ -7,7 +7,7 @@ import { readCallerIdentity, closeClients } from '@moult/aws/internal';
 import { describeRefusal } from '@moult/rolling-upgrade';
 import { CommandStopped } from '../../messages/outcome.js';
 import { chooseImage } from '../../provisioned/session/choose-image.js';
-import { credentialsFailed } from '../../account/credentials-failed.js';
+import { credentialsFailed } from '../../account/open-account.js';
 import type { SessionOptions } from '../../provisioned/session/open-session.js';
 import type { DesiredDeployment } from '../../provisioned/release/desired-deployment.js';
 import { readProvisioned } from '../../provisioned/rollout/provisioned-cluster.js';

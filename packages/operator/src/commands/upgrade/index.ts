@@ -6,6 +6,7 @@ import {
   rolloutOptions,
   serviceVersionOption,
   unusedYesOption,
+  longChange,
 } from '../options.js';
 
 /** The request of `upgrade`. */
@@ -24,9 +25,7 @@ export const upgradeCommand: Command<CommandRequest> = {
   clusters: ['provisioned', 'adopted'],
   spellings: ['release', 'adopted'],
   options: [imageOption, serviceVersionOption, noBackupOption, ...rolloutOptions, unusedYesOption],
-  json: 'result',
-  progress: 'steps',
+  ...longChange,
   checks: 'required',
-  credentials: 'to-last',
   load: () => import('./run.js'),
 };

@@ -115,7 +115,7 @@ async function checkPermissions(parts: Parts, { description }: Need): Promise<Fi
     ...networkScope(config, description),
   });
   const denied = await listDeniedActions(clients.iam, { arn: identity.arn, policy });
-  return judgePermissions(denied, `required permissions: ${hints.other('policy')}`);
+  return judgePermissions(denied, `required permissions: ${hints.other('policy').text}`);
 }
 
 /**

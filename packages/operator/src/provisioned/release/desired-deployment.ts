@@ -45,11 +45,6 @@ export interface DesiredDeployment {
 /** A ready-made release, such as `infra-v2`, is a frozen deployment. */
 export type ClusterRelease = DesiredDeployment;
 
-/** Whether a deployment comes from a cluster definition. Pure. */
-export function isDefined({ source }: Pick<DesiredDeployment, 'source'>): boolean {
-  return source === 'definition';
-}
-
 /**
  * The provisioning capability of a release's service.
  * @throws {CommandFailed} (1) if the service lacks it.

@@ -41,7 +41,6 @@ import {
 import { fitToVolumes, refuseBusyVolumes } from '../stack/volume-changes.js';
 import type { PlannedChange } from '../terraform/messages.js';
 import type { SavedPlan } from '../terraform/terraform.js';
-import { isDefined } from '../release/desired-deployment.js';
 import type { CommandHints } from '../../messages/command-hints.js';
 import type { StackRequest } from '../stack/stack-request.js';
 import { nameSetting } from '../../account/settings/sources.js';
@@ -143,7 +142,7 @@ export async function applyStackWithSecrets(
 async function claim(session: AccountSession): Promise<void> {
   const stores = storesOf(session);
   await refuseRunningTerraform(stores.records, session.hints);
-  if (!isDefined(session.release)) await refuseDefinedCluster(stores);
+  if (session.release.source !== 'definition') await refuseDefinedCluster(stores);
   await claimCluster(stores, session.release.service.name);
 }
 
@@ -251,7 +250,11 @@ async function withExisting(
   const own = Object.fromEntries(nodes.map(({ name, volumeId }) => [name, volumeId]));
   const existing = await describeDataVolumes(session.clients, { ...own, ...volumes });
   return {
-    ...fitToVolumes(wanted, existing, request.volumes ?? (isDefined(session.release) ? 'kept' : 'modified')),
+    ...fitToVolumes(
+      wanted,
+      existing,
+      request.volumes ?? (session.release.source === 'definition' ? 'kept' : 'modified'),
+    ),
     // Keeps the existing IAM role's name, because renaming would replace the role and running instances would lose it.
     roleName: state?.role ?? regionalRole(wanted),
     ...(Object.keys(volumes).length === 0 ? {} : { adopt: volumes }),

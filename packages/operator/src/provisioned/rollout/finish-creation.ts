@@ -61,7 +61,7 @@ export async function finishCreation(
     const polling = { clock: opened.observationPorts.clock, stop: session.interrupts.first };
     await runSmokeTest(runnerOf(session), clusterValues(service, opened.reach), polling);
   }
-  saySummary(summary, requireProvisioning(session.release), session, session.release.service.roleNames);
+  saySummary(session, summary);
   return summary;
 }
 
@@ -107,8 +107,7 @@ export async function finishUpgrade(session: CommandSession, description: Cluste
   // Failing to enable authentication does not fail the upgrade. The summary is printed afterwards, because it says how to log in.
   const refusal = await enableAuthentication(session, description, opened);
   if (refusal !== null) session.say(refusal);
-  const summary = await describeCluster(session, description, opened);
-  saySummary(summary, requireProvisioning(session.release), session, session.release.service.roleNames);
+  saySummary(session, await describeCluster(session, description, opened));
 }
 
 /** Prints the members and how to connect. */
@@ -118,7 +117,7 @@ export async function sayCluster(
 ): Promise<ClusterSummary> {
   await using opened = await openObservedCluster(session, description);
   const summary = await describeCluster(session, description, opened);
-  saySummary(summary, requireProvisioning(session.release), session, session.release.service.roleNames);
+  saySummary(session, summary);
   return summary;
 }
 

@@ -35,13 +35,15 @@ function withVolumes() {
 
 function clusterThatIs(kind: string, { hints }: ReturnType<typeof withVolumes>['session']) {
   const nodes = description.nodes.map(({ volumeId }) => ({ volume: volumeId }));
-  return {
+  const cluster = {
     situation: { kind, releases: [], record: { release: 'infra-v1', intent: 'create' } },
     context: { release: 'infra-v1', environment: 'prod', hints },
     last: { pointer: { record: null }, progress: { plan: { nodes }, phase: { kind } } },
     records: recordsOf(recordedSession().session),
     runner: {},
-  } as unknown as ProvisionedCluster;
+  };
+  const scope = { records: cluster.records, hints, request: { command: 'resume', release: 'infra-v1' } };
+  return { ...cluster, forCommand: () => ({ ...cluster, scope }) } as unknown as ProvisionedCluster;
 }
 
 test('a run never lets an instance format an unmarked volume', async () => {

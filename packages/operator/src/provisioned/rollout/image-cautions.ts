@@ -2,7 +2,6 @@ import type { ClusterInstance } from '@moult/aws/internal';
 import { listImages } from '@moult/image-builder/internal';
 import { errorMessage, type ObservedService } from '@moult/rolling-upgrade/internal';
 import type { ServiceDefinition } from '@moult/service';
-import { isDefined } from '../release/desired-deployment.js';
 import type { ChosenImage } from '../session/choose-image.js';
 import type { ClusterSession } from '../session/cluster-session.js';
 
@@ -12,8 +11,9 @@ export async function readImageCautions(
   instances: readonly Pick<ClusterInstance, 'image' | 'node'>[],
 ): Promise<readonly string[]> {
   // Without --refresh, a definition's build insists on the pinned image.
-  const build = isDefined(release) ? hints.other('build', '--refresh') : hints.build?.(release.image);
-  const remedy = `A failed node can be replaced only with another build of it${build === undefined ? '.' : `: ${build}`}`;
+  const build =
+    release.source === 'definition' ? hints.other('build', '--refresh') : hints.build?.(release.image);
+  const remedy = `A failed node can be replaced only with another build of it${build === undefined ? '.' : `: ${build.text}`}`;
   const cautions = [...new Set(instances.map(({ image }) => image))].map(async (imageId) => {
     const nodes = instances.flatMap(({ image, node }) => (image === imageId ? (node ?? []) : []));
     const subject = `The image ${imageId} of ${nodes.sort().join(', ')}`;

@@ -1,11 +1,12 @@
 import type { Refusal } from '@moult/rolling-upgrade/internal';
+import type { NextStep } from '@moult/service/internal';
 import type { CommandHints } from '../../messages/command-hints.js';
-import { type DesiredDeployment, isDefined } from '../release/desired-deployment.js';
+import type { DesiredDeployment } from '../release/desired-deployment.js';
 
 /** Advice for an unsupported version step: a sentence and the first command to run. */
 export interface IntermediateVersion {
   readonly sentence: string;
-  readonly next: string | undefined;
+  readonly next: NextStep | undefined;
 }
 
 /**
@@ -18,7 +19,7 @@ export function adviseIntermediateVersion(
   current: string,
 ): IntermediateVersion | null {
   // A defined cluster cannot change release and version separately, because its release name changes with every version.
-  const changesRelease = !isDefined(release) && current !== release.name;
+  const changesRelease = release.source !== 'definition' && current !== release.name;
   const versions = refusals.flatMap((refusal) =>
     refusal.kind === 'version-path' && refusal.next !== undefined
       ? [changesRelease ? refusal.from : refusal.next]
@@ -27,7 +28,7 @@ export function adviseIntermediateVersion(
   // Advises the newest of the versions, because if the nodes differ, any other would downgrade a node.
   const version = versions.sort((one, other) => one.localeCompare(other, 'en', { numeric: true })).at(-1);
   if (version === undefined || versions.length < refusals.length) return null;
-  if (isDefined(release))
+  if (release.source === 'definition')
     return {
       sentence: `Set service.version to ${version} first, then build, rehearse and apply that.`,
       next: hints.other('build'),

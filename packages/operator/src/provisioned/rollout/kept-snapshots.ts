@@ -15,7 +15,7 @@ export async function reportKeptSnapshots(
   });
   const line = keptLine(
     all.filter((one) => one.plan === plan),
-    hints.other('sweep'),
+    hints.other('sweep').text,
   );
   if (line !== null) say(line);
 }

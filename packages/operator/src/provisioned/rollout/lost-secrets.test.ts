@@ -53,5 +53,5 @@ test.each([
     { observationPorts: ports },
   );
   expect(repair?.problems.join().includes('superuser-password')).toBe(isNamed);
-  expect(repair?.next === 'npx infra-v1 plan').toBe(isNamed);
+  expect(repair?.next?.text === 'npx infra-v1 plan').toBe(isNamed);
 });

@@ -70,15 +70,18 @@ async function follow(faults: readonly Breakage[], seed: number): Promise<void> 
       return;
     }
     // A refused upgrade must suggest the same next command as `status`.
-    expect(await nextOfRefusal(scenario, upgrade, 'upgrade')).toBeOneOf([null, next]);
+    expect(await nextOfRefusal(scenario, upgrade, 'upgrade')).toBeOneOf([null, next?.text]);
     const repair = await scenario.plan('heal', scenario.release('1'));
-    expect(await nextOfRefusal(scenario, repair, 'heal')).toBeOneOf([null, next]);
+    expect(await nextOfRefusal(scenario, repair, 'heal')).toBeOneOf([null, next?.text]);
     if (!hasQuorumOfData) {
-      expect([next, problems.at(-1)]).toEqual([hints.other('backup', 'list'), `  ${hints.other('restore')}`]);
+      expect([next, problems.at(-1)]).toEqual([
+        hints.other('backup', 'list'),
+        `  ${hints.other('restore').text}`,
+      ]);
       return;
     }
     if (next === undefined) stopHungInstances(scenario, problems.at(-1) ?? '');
-    else await type(scenario, next);
+    else await type(scenario, next.text);
   }
   throw new Error('the printed commands go round in circles');
 }
@@ -121,7 +124,7 @@ test.each([
   scenario.world.time.pass(2 * scenario.world.profile.staleMs);
   const { problems, next } = advice(scenario, await scenario.observe(), release);
   expect(problems.filter((line) => line.startsWith('  '))).toEqual(
-    commands.map((one) => `  ${hints.other(one)}`),
+    commands.map((one) => `  ${hints.other(one).text}`),
   );
   expect(next).toBe(commands.length === 0 ? undefined : hints.other('backup', 'list'));
 });
@@ -147,7 +150,7 @@ test('a restore is offered beside the repair only if no instance is left to repo
     breakNode(scenario, node, 'terminated');
     scenario.world.time.pass(2 * scenario.world.profile.staleMs);
     const { problems } = advice(scenario, await scenario.observe());
-    offers.push(problems.some((line) => line.endsWith(hints.other('restore'))));
+    offers.push(problems.some((line) => line.endsWith(hints.other('restore').text)));
   }
   expect(offers).toEqual([false, false, true]);
 });

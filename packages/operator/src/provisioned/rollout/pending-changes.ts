@@ -18,7 +18,7 @@ export async function listPending(
     partlyCreated.length === 0 &&
     changes.length === 1 &&
     changes.every(({ action, address }) => action === 'update' && address.startsWith('aws_iam_role_policy.'));
-  const [warning] = isOnlyRole ? await warnOfMissingDenial(session, session.hints.other('upgrade')) : [];
+  const [warning] = isOnlyRole ? await warnOfMissingDenial(session, session.hints.other('upgrade').text) : [];
   if (warning !== undefined) {
     session.say(cautionLine(warning));
     return null;

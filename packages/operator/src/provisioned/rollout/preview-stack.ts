@@ -46,7 +46,7 @@ export async function previewStack(
   for (const line of planned.differs) say(line);
   for (const address of partlyCreated) say(`only partly created: ${address}; create keeps it`);
   if (partlyCreated.length > 0)
-    return withoutNodes(`Terraform can plan the rest after: ${hints.other('create')}`);
+    return withoutNodes(`Terraform can plan the rest after: ${hints.other('create').text}`);
   if (running !== null) refuseForbidden(changes, spec);
   await refuseBusyVolumes(session, changes);
   sayStackChanges(session, changeLines(changes, planned.existing === null ? 'new' : 'stands'), 'preview');

@@ -1,6 +1,7 @@
 import { describeRefusal } from '@moult/rolling-upgrade';
 import type { Refusal } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
+import type { NextStep } from '@moult/service/internal';
 import type { PlannedChange } from '../terraform/messages.js';
 
 /**
@@ -11,7 +12,7 @@ import type { PlannedChange } from '../terraform/messages.js';
 export function refuseHiddenRoll(
   refusals: readonly Refusal[],
   changes: readonly Pick<PlannedChange, 'type'>[],
-  next: string,
+  next: NextStep,
 ): void {
   if (refusals.length === 0 || !changes.some(({ type }) => type === 'aws_launch_template')) return;
   throw CommandFailed.of(

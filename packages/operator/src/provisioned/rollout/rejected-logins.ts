@@ -1,6 +1,7 @@
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { Plan } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type LoginUse } from '@moult/service';
+import type { NextStep } from '@moult/service/internal';
 import { observeCurrentRun } from '../../state/current-run.js';
 import type { Described, RepairAdvice } from '../../rollout/managed-cluster.js';
 import type { ClusterSummary } from './summary.js';
@@ -75,7 +76,7 @@ export async function addRejectedLogins(
  */
 function mergeAdvice(
   rejected: readonly TestedLogin[],
-  next: string,
+  next: NextStep,
   repair: RepairAdvice = { out: [], problems: [] },
 ): RepairAdvice {
   const { out, problems } = repair;
@@ -97,7 +98,7 @@ export async function adviseHaltedLogins(
   return rejected.length === 0 ? repair : adviseReset(rejected, formatReset(session), repair);
 }
 
-function adviseReset(rejected: readonly TestedLogin[], next: string, { out }: RepairAdvice): RepairAdvice {
+function adviseReset(rejected: readonly TestedLogin[], next: NextStep, { out }: RepairAdvice): RepairAdvice {
   return { out, problems: describeRejected(rejected), next, cure: 'in-place', comesFirst: true };
 }
 
@@ -117,6 +118,6 @@ function describeLogin({ user, parameter, neededFor }: TestedLogin): string {
   return `The members reject the login of ${user}, which is stored in the SSM parameter ${parameter}.${consequence}`;
 }
 
-function formatReset({ hints }: AccountSession): string {
+function formatReset({ hints }: AccountSession): NextStep {
   return hints.other('renew-certificates', '--reset-logins');
 }

@@ -136,7 +136,7 @@ function offerRestore({ release, hints }: Advised, { cloud }: Observation): read
   if (release.service.backup === undefined || cloud.instances.some(({ state }) => state !== 'terminated'))
     return [];
   return [
-    `New instances start from the data on the volumes. Only if you know that it is damaged, replace it instead: ${hints.other('restore')}`,
+    `New instances start from the data on the volumes. Only if you know that it is damaged, replace it instead: ${hints.other('restore').text}`,
   ];
 }
 
@@ -147,7 +147,7 @@ export function adviseDamagedSource(
 ): readonly string[] {
   if (damaged.length === 0 || !canRecover(service) || isPartitioned(service)) return [];
   return [
-    `The damage may spare the files that a recovery needs. To try one of ${damaged.join(', ')}: ${hints.other('restore', '--from-survivor NODE')}`,
+    `The damage may spare the files that a recovery needs. To try one of ${damaged.join(', ')}: ${hints.other('restore', '--from-survivor NODE').text}`,
   ];
 }
 
@@ -245,7 +245,7 @@ function adviseRestore(
   return {
     problems: [
       'Only if a backup is listed, replace all data with it. The remaining data is kept in snapshots:',
-      `  ${hints.other('restore')}`,
+      `  ${hints.other('restore').text}`,
     ],
     next: hints.other('backup', 'list'),
   };

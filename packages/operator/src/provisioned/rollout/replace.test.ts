@@ -117,7 +117,7 @@ test('after an abort, status does not report a recovered node as out, and lists 
   expect(lines({ out: [] })).toEqual([]);
   expect(lines({ out: ['b'], next: 'replace b' })).toEqual([
     'still out: b',
-    `next: ${hints.other('rollback')}`,
+    `next: ${hints.other('rollback').text}`,
   ]);
   expect(lines({ out: ['b'], next: 'replace b', comesFirst: true })).toEqual(['next: replace b']);
 });

@@ -81,7 +81,7 @@ export function knownNodes(asked: readonly string[], { nodes }: ClusterDescripti
   if (unknown.length === 0 && asked.length > 0)
     return names.filter((name) => asked.some((one) => name.toLowerCase() === one.toLowerCase()));
   const because = `The cluster has no node ${JSON.stringify(unknown[0] ?? '')}. Its nodes are ${names.join(', ')}.`;
-  throw CommandFailed.of('invalid-input', 1, because);
+  throw CommandFailed.ofInput(because);
 }
 
 /**

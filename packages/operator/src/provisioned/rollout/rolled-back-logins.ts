@@ -33,7 +33,7 @@ export async function settleRolledBackLogins(
   await poll(settle, { what: 'the revocations', everyMs: 1_000, deadlineMs }).catch((error: unknown) => {
     throw CommandFailed.of('access-refused', 1, [
       `The rollback is complete, but logins that were revoked since the upgrade may work again: ${errorMessage(error)}`,
-      `Revoke each of them again: ${session.hints.other('access', 'end NAME')}`,
+      `Revoke each of them again: ${session.hints.other('access', 'end NAME').text}`,
     ]);
   });
 }

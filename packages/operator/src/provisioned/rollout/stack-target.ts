@@ -212,7 +212,7 @@ export function createStackDeployment(session: CommandSession, stack: RunStack):
           name: config.environment,
           cloud: cloud.kind,
           region: config.region,
-          command: hints.again,
+          command: hints.again.text,
           tools: [...(await readToolVersions({ folder, cloud })), release.package],
         }),
       observe: () => observeStack(session, description),

@@ -8,7 +8,6 @@ import {
   type Observation,
   warningsOf,
 } from '@moult/rolling-upgrade/internal';
-import type { Provisioning } from '@moult/service';
 import { leadershipLine, leadershipOf } from '../../messages/leadership.js';
 import { hostOf } from '../../account/host-of.js';
 import { type AgentStatus, formatAgents, summariseAgents } from '../../messages/agent-lines.js';
@@ -19,8 +18,9 @@ import { sshCommand } from '../../messages/ssh-command.js';
 import type { Config } from '../../account/settings/config.js';
 import type { RepairAdvice } from '../../rollout/managed-cluster.js';
 import type { SshRoute } from '../../account/ssh-route.js';
-import type { Output } from '../../messages/outcome.js';
 import { sayDetails } from '../../messages/say-details.js';
+import type { AccountSession } from '../session/cluster-session.js';
+import { requireProvisioning } from '../release/desired-deployment.js';
 
 /** One row of the node table. */
 interface NodeLine {
@@ -182,12 +182,9 @@ function roleOf(
 }
 
 /** Prints a summary as a table, and how to connect. */
-export function saySummary(
-  summary: ClusterSummary,
-  { inspectCommand }: Provisioning,
-  output: Output,
-  roles?: RoleNames,
-): void {
+export function saySummary(output: AccountSession, summary: ClusterSummary): void {
+  const { inspectCommand } = requireProvisioning(output.release);
+  const roles = output.release.service.roleNames;
   const lines = summaryLines(summary, roles);
   const rows = summary.nodes.map(({ node, zone, serviceAddress, version, role, problems }) => [
     node,

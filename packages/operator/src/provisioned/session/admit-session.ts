@@ -36,7 +36,7 @@ export async function admitSession(
 export function sayEmptyCluster(session: ClusterSession, unfinished: readonly Operation[]): void {
   const restore = unfinished.find((one) => one.kind === 'restore' && one.entry.stage === 'create');
   if (restore !== undefined && !('operations' in session))
-    session.say(`${describeOperation(restore)} To resume: ${session.hints.other('restore')}`);
+    session.say(`${describeOperation(restore)} To resume: ${session.hints.other('restore').text}`);
 }
 
 /** Returns the session of a command, without reading anything. The command is checked when it takes the lease. */

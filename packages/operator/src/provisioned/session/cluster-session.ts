@@ -3,9 +3,7 @@ import type { Lifetime } from '@moult/cluster-stack/internal';
 import type { Entry, Observation, RunEvent } from '@moult/rolling-upgrade/internal';
 import type { Config } from '../../account/settings/config.js';
 import { isProduction } from '../../definition/production.js';
-import type { Interrupts } from '../../messages/interrupts.js';
 import type { RunRecords } from '../../state/current-run.js';
-import type { CommandHints } from '../../messages/command-hints.js';
 import type { DesiredDeployment } from '../release/desired-deployment.js';
 import { clusterPrefix, type SshPools } from '../engine/open-cluster.js';
 import type { PlannedChange } from '../terraform/messages.js';
@@ -17,7 +15,7 @@ import type { ChosenImage } from './choose-image.js';
 import type { InstanceTypeFacts } from './instance-type.js';
 import { type ClusterId, type ClusterStores, type SecretStores, secretStores } from './cluster-stores.js';
 import type { Runner } from '../../rollout/managed-cluster.js';
-import type { Frontend } from '../../messages/frontend.js';
+import type { Reporter, CommandProcess } from '../../messages/command-process.js';
 
 /** An observation of the stack or the nodes, reported as it is made. */
 type Sight =
@@ -25,7 +23,7 @@ type Sight =
   | { readonly kind: 'nodes'; readonly seen: Observation };
 
 /** One cluster in one environment and cloud: enough to read its records and resources, and to report on them. */
-export interface AccountSession {
+export interface AccountSession extends Reporter {
   readonly config: Config;
   readonly release: DesiredDeployment;
   /** Both recorded definitions. After an abort, Terraform has applied another one than `release`. */
@@ -42,26 +40,16 @@ export interface AccountSession {
   readonly entries?: Map<string, readonly Entry[]>;
   /** Folder of this environment on this machine: logs, Terraform's working files, snapshots. */
   readonly folder: string;
-  /** Prints one line for the operator. */
-  readonly say: (line: string) => void;
-  /** Formats commands for "next:" hints. */
-  readonly hints: CommandHints;
-  /** The caller of the command. */
-  readonly frontend: Frontend;
   /** Called with every observation of the cluster, for reports. */
   readonly onObservation?: (sight: Sight) => void;
-  readonly now: () => Date;
 }
 
 /** A session that can also reach the cluster's members. */
-export interface MemberSession extends AccountSession {
+export interface MemberSession extends AccountSession, CommandProcess {
   /** Resolves the SSH credentials. Lazy, because it queries the SSH agent and EC2. */
   readonly login: () => Promise<SshAuth>;
   /** SSH sessions shared by the whole command. If omitted, each opened cluster has its own. */
   readonly sshPools?: SshPools | undefined;
-  readonly interrupts: Interrupts;
-  /** The name under which this process holds the lease. It is unique to the process. */
-  readonly holder: string;
   /** The names of the state that the operator has accepted to lose, with `--accept-loss`. */
   readonly acceptedLosses?: readonly string[] | undefined;
 }

@@ -2,7 +2,7 @@ import { newClients } from '@moult/aws';
 import { closeClients, readCallerIdentity } from '@moult/aws/internal';
 import { afterEach, expect, test, vi } from 'vitest';
 import type { CloudAccess } from '../../account/cloud-access.js';
-import { credentialsFailed } from '../../account/credentials-failed.js';
+import { credentialsFailed } from '../../account/open-account.js';
 
 afterEach(() => vi.unstubAllEnvs());
 

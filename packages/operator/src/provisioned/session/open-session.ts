@@ -1,26 +1,13 @@
 import { resolve } from 'node:path';
-import { newClients } from '@moult/aws';
-import {
-  findEgressAddress,
-  readCallerIdentity,
-  closeClients,
-  readVia,
-  refuseJump,
-  type SshAuth,
-  findViaAddress,
-} from '@moult/aws/internal';
+import { findEgressAddress, readVia, refuseJump, type SshAuth, findViaAddress } from '@moult/aws/internal';
 import type { Lifetime } from '@moult/cluster-stack/internal';
-import type { RunEvent } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
-import { credentialsFailed } from '../../account/credentials-failed.js';
 import { clusterNameSchema } from '../../account/settings/cluster-name.js';
-import { type Config, settingsProblems } from '../../account/settings/config.js';
+import { settingsProblems } from '../../account/settings/config.js';
 import { childEnvironment } from '../../account/child-environment.js';
 import { createHolderName } from '../../account/stale-lease.js';
-import type { Interrupts } from '../../messages/interrupts.js';
-import type { CommandHints } from '../../messages/command-hints.js';
-import { type DesiredDeployment, requireProvisioning } from '../release/desired-deployment.js';
-import { type CloudAccess, commandVariables } from '../../account/cloud-access.js';
+import { requireProvisioning } from '../release/desired-deployment.js';
+import { commandVariables } from '../../account/cloud-access.js';
 import { type ClusterSession, clusterId, storesOf } from './cluster-session.js';
 import { createInstanceTypeLookup } from './instance-type.js';
 import { readLifetime } from './lifetime.js';
@@ -30,26 +17,19 @@ import { memoize } from '../../account/memoize.js';
 import { refuseOtherService } from './cluster-owner.js';
 import { SshPools } from '../engine/open-cluster.js';
 import { listCredentialFolders, keepOutOfGit } from '../../rollout/local-files.js';
-import type { Frontend } from '../../messages/frontend.js';
+import type { CommandProcess } from '../../messages/command-process.js';
+import { openClients, readAccountId } from '../../account/open-account.js';
 
 /** The options for opening a session. */
-export interface SessionOptions {
-  readonly config: Config;
-  /** The `checks` setting of `moult.config.ts` (hooks, alarms, approval and maintenance windows), not yet validated. */
-  readonly checks?: unknown;
-  readonly release: DesiredDeployment;
-  readonly cloud: CloudAccess;
+export interface SessionOptions
+  extends
+    Omit<CommandProcess, 'holder' | 'now'>,
+    Pick<ClusterSession, 'checks' | 'cloud' | 'config' | 'onEvent' | 'release'> {
   /** The lifetime of a new throwaway environment. If omitted, it is read from the tags of the environment's resources. */
   readonly lifetime?: Lifetime;
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** The SSH credentials to use instead of searching for a key. */
   readonly auth?: SshAuth;
-  readonly say: (line: string) => void;
-  readonly onEvent?: (event: RunEvent) => void;
-  /** The caller of the command. */
-  readonly frontend: Frontend;
-  readonly interrupts: Interrupts;
-  readonly hints: CommandHints;
   /** The root of Moult's local files. Default: `.moult` in the working folder. */
   readonly home?: string;
 }
@@ -73,21 +53,20 @@ export async function openSession(parts: SessionOptions): Promise<ClusterSession
 export async function openAccountSession(parts: SessionOptions): Promise<ClusterSession & AsyncDisposable> {
   const { config, cloud } = parts;
   const [problem] = settingsProblems(config.settings ?? {});
-  if (problem !== undefined) throw CommandFailed.of('invalid-input', 1, `settings: ${problem}.`);
+  if (problem !== undefined) throw CommandFailed.ofInput(`settings: ${problem}.`);
   const [misnamed] = clusterNameSchema.optional().safeParse(config.cluster).error?.issues ?? [];
-  if (misnamed !== undefined) throw CommandFailed.of('invalid-input', 1, `cluster: ${misnamed.message}.`);
-  const clients = newClients(cloud.client);
+  if (misnamed !== undefined) throw CommandFailed.ofInput(`cluster: ${misnamed.message}.`);
+  await using opened = new AsyncDisposableStack();
+  const clients = opened.use(openClients(cloud));
   if (cloud.notice !== undefined) parts.say(cloud.notice);
-  const { account } = await readCallerIdentity(clients.sts).catch((error: unknown) => {
-    closeClients(clients);
-    throw credentialsFailed(error, cloud);
-  });
+  const account = await readAccountId(clients, cloud);
   const bucket = chooseStateBucket(config, account, cloud.kind);
   await requireBucket(clients, bucket);
   const lifetime = parts.lifetime ?? (await readLifetime(clients, clusterId(parts), config.expires));
   const folder = await openLocalFolder(parts);
   let login: Promise<SshAuth> | undefined;
-  const sshPools = new SshPools();
+  const sshPools = opened.use(new SshPools());
+  const kept = opened.move();
   return {
     ...parts,
     clients,
@@ -112,10 +91,7 @@ export async function openAccountSession(parts: SessionOptions): Promise<Cluster
     folder,
     holder: createHolderName(commandVariables(cloud)['USER'] ?? 'operator'),
     now: () => new Date(),
-    [Symbol.asyncDispose]: async () => {
-      await sshPools[Symbol.asyncDispose]();
-      closeClients(clients);
-    },
+    [Symbol.asyncDispose]: () => kept.disposeAsync(),
   };
 }
 

@@ -240,7 +240,7 @@ function refuseMalformed(spec: ClusterSpec, { hints }: AccountSession): void {
       name in sources ? (hints.setting?.(name) ?? nameFlagAndVariable(name as keyof Config)) : name;
     return `${[where, ...rest].join('.')}: ${message}.`;
   });
-  throw CommandFailed.of('invalid-input', 1, sentences);
+  throw CommandFailed.ofInput(sentences);
 }
 
 /** Chooses or checks the zones for an instance type that the cluster does not use yet. A type that is in use needs no check. */

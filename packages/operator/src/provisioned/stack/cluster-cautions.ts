@@ -40,7 +40,7 @@ async function listPasswordCautions(
 ): Promise<readonly string[]> {
   if (!(await isRotatingPasswords(service, secrets))) return [];
   return [
-    `The rotation of passwords is not finished, and members may refuse the stored ones. Before any repair, run: ${hints.other('renew-certificates', '--passwords')}`,
+    `The rotation of passwords is not finished, and members may refuse the stored ones. Before any repair, run: ${hints.other('renew-certificates', '--passwords').text}`,
   ];
 }
 
@@ -52,8 +52,8 @@ async function listExpiryCautions(
   if (access === undefined || operators === undefined) return [];
   const end = (await access.membersEnd?.(operators, secrets.nodes)) ?? null;
   return [
-    ...membersLines(end, now, hints.other('renew-certificates')),
-    ...expiryLines(await access.list(operators), now, (name) => hints.other('access', `issue ${name}`)),
+    ...membersLines(end, now, hints.other('renew-certificates').text),
+    ...expiryLines(await access.list(operators), now, (name) => hints.other('access', `issue ${name}`).text),
   ];
 }
 

@@ -1,15 +1,15 @@
 import type { MemberProblem, ProblemKind } from '@moult/rolling-upgrade/internal';
 import { breakNode } from '@moult/rolling-upgrade/simulator';
 import { describe, expect, test, vi } from 'vitest';
-import { hintsFor } from '../../adopted/adopted-command-hints.js';
 import { growFileSystems } from '../../provisioned/rollout/grow-file-systems.js';
 import { writeReport } from '../report/write-report.js';
 import { createCluster, lock, problem } from '../../testing/troubled-cluster.js';
 import { runUntil } from '../../testing/unfinished-operations.js';
 import { adviseOnProblem } from './remedies.js';
+import { adoptedHints } from '../../locate/hints.js';
 
 test('a remedy for an adopted cluster runs through its own ssh command', () => {
-  const hints = hintsFor('own', { options: {}, args: [], environment: {} });
+  const hints = adoptedHints('own', { options: {}, args: [], environment: {} });
   const command = { via: 'ssh', words: ['sudo mv a b && sudo systemctl restart kv'] } as const;
   const remedy = { instruction: 'Move the file.', command };
   expect(adviseOnProblem(hints, 'kv-2', { ...problem('blocked'), remedy })).toEqual({

@@ -5,6 +5,7 @@ import {
   type Observation,
   scarceDisks,
 } from '@moult/rolling-upgrade/internal';
+import type { NextStep } from '@moult/service/internal';
 import type { CommandHints } from '../../messages/command-hints.js';
 import { shellWord } from '../../messages/shell-word.js';
 import { nameSetting } from '../../account/settings/sources.js';
@@ -12,7 +13,7 @@ import { nameSetting } from '../../account/settings/sources.js';
 /** The advice for one cause. */
 export interface Advice {
   readonly sentence: string;
-  readonly next?: string | undefined;
+  readonly next?: NextStep | undefined;
   /** `in-place`: `next` cures the cause, and changes no instance. `inspect`: the operator must find the cure. `wait`: it may pass. */
   readonly cure: 'in-place' | 'inspect' | 'wait';
 }
@@ -65,7 +66,7 @@ export function adviseOnProblem(hints: CommandHints, node: string, { kind, remed
       sentence: `${node} is catching up. Wait, and read its log if it makes no progress.`,
       cure: 'wait',
     };
-  const instruction = remedy?.instruction ?? describeInspection(kind, hints.other('replace', node));
+  const instruction = remedy?.instruction ?? describeInspection(kind, hints.other('replace', node).text);
   return {
     sentence: `${node}: ${instruction}`,
     next: hints.other('logs', `${node} --since 15m`),

@@ -69,11 +69,7 @@ export function validateSwitchover(
   const { traits } = service.rules(emptyObservation, '');
   if (!hasLeader(traits)) throw CommandFailed.of('not-supported', 4, refuseUnsupported(traits).because);
   if (node !== undefined && !nodes.includes(node))
-    throw CommandFailed.of(
-      'invalid-input',
-      1,
-      `There is no node ${node}. The nodes are ${nodes.join(', ')}.`,
-    );
+    throw CommandFailed.ofInput(`There is no node ${node}. The nodes are ${nodes.join(', ')}.`);
 }
 
 /**

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { SessionOptions } from '../../provisioned/session/open-session.js';
-import { buildProvisionedPolicy } from './provisioned-policy.js';
+import { runInAccount as buildProvisionedPolicy } from './run.js';
 
 /** Runs the command without AWS credentials, and returns the policy and the messages. */
 async function printed(

@@ -1,7 +1,23 @@
-import { certificateAdvice } from '@moult/aws/internal';
+import { certificateAdvice, type Clients, closeClients, readCallerIdentity } from '@moult/aws/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
+import { newClients } from '@moult/aws';
 import type { CloudAccess } from './cloud-access.js';
+
+/** Creates a cloud's clients, whose connections are closed when they are disposed. */
+export function openClients({ client }: CloudAccess): Clients & Disposable {
+  const clients = newClients(client);
+  return { ...clients, [Symbol.dispose]: () => closeClients(clients) };
+}
+
+/** Returns the id of the credentials' account. Throws {@link CommandFailed} (1) if they are missing or rejected. */
+export async function readAccountId({ sts }: Clients, cloud: CloudAccess): Promise<string> {
+  try {
+    return (await readCallerIdentity(sts)).account;
+  } catch (error) {
+    throw credentialsFailed(error, cloud);
+  }
+}
 
 /** Converts an error from a command's first AWS request into a failure that blames either the network or the credentials. */
 export function credentialsFailed(error: unknown, cloud: CloudAccess): CommandFailed {

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
-import { commandHints } from '../../messages/command-hints.js';
+import { commandHints } from '../messages/command-hints.js';
 import { CommandFailed } from '@moult/service';
-import { selectHintOptions } from './hint-options.js';
-import { withNext } from '../../account/with-next.js';
+import { selectHintOptions } from './hints.js';
+import { createTestFrontend } from '../testing/test-frontend.js';
+import { withCloud } from '../account/command-setup.js';
 
 const because = '--because "…"';
 
@@ -58,9 +59,16 @@ test("a command for a throwaway environment targets it instead of the user's env
   );
 });
 
-test('an interruption exits with 130 and names the command that resumes', () => {
+test('an interruption exits with 130 and names the command that resumes', async () => {
   const hints = commandHints('infra-v2', 'create', 'nx', { variables: { ENV: 'prod' }, flags: {}, args: [] });
-  const error = withNext(new DOMException('interrupted', 'AbortError'), hints);
+  const start = {
+    hints,
+    config: { cloud: 'aws', region: 'eu-west-1' },
+    environment: {},
+    frontend: createTestFrontend(),
+  } as const;
+  const interrupt = () => Promise.reject(new DOMException('interrupted', 'AbortError'));
+  const error: unknown = await withCloud(start, interrupt).catch((thrown: unknown) => thrown);
   expect(error).toBeInstanceOf(CommandFailed);
   expect(error).toMatchObject({ exitCode: 130, next: 'ENV=prod npx nx run infra-v2:create' });
 });

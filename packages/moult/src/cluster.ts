@@ -1,6 +1,9 @@
 import type { Cluster as OpenedCluster, OpenClusterOptions } from '@moult/operator/internal/api';
 
-/** One cluster of `moult.config.ts` in one environment. */
+/**
+ * One cluster of `moult.config.ts` in one environment.
+ * @interface
+ */
 export type Cluster = OpenedCluster;
 
 /** The entry point for programs. */

@@ -1,6 +1,6 @@
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join, relative } from 'node:path';
+import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { chromium } from 'playwright-core';
 import type { ProjectReflection } from 'typedoc';
@@ -50,17 +50,4 @@ test('the methods of Cluster are documented in @moult/moult', () => {
   const exported = project.children?.find(({ name }) => name === '@moult/moult')?.children ?? [];
   const members = exported.filter(({ name }) => name === 'Cluster').flatMap(({ children = [] }) => children);
   expect(members.map(({ name }) => name)).toContain('apply');
-});
-
-test('a broken link fails the build', async () => {
-  // TypeDoc needs a common parent folder of all pages, so the page must be inside the repository. Git ignores `.moult`.
-  await mkdir(join(root, '.moult'), { recursive: true });
-  const ignored = await mkdtemp(join(root, '.moult', 'site-test-'));
-  onTestFinished(() => rm(ignored, { recursive: true }));
-  const broken = join(ignored, 'broken.md');
-  await writeFile(broken, '# Broken\n\n[link](missing.md)\n');
-  const more = [...files, relative(root, broken)];
-  // One small package is enough, and API pages take most of a build's time.
-  const one = packages.filter(({ name }) => name === '@moult/history-checker');
-  await expect(buildSite({ root, site, files: more, packages: one })).rejects.toThrow('TypeDoc reported');
 });

@@ -151,7 +151,7 @@ test('a run that stops without an error has its reasons and the next command', a
     exitCode: 130,
     reasons: ['interrupted', 'stopped-at-safe-point'],
     message: 'stopped at a safe point: no node is out.',
-    next: hints.again,
+    next: hints.again.text,
   });
 });
 

@@ -10,14 +10,10 @@ import { printText, recordResult } from '../output/say.js';
 import { loadReport } from '@moult/operator/internal';
 
 /** Writes a report as an HTML page next to it, and opens the page if `browser` is set. */
-export async function openReport(
-  path: string,
-  { browser }: { readonly browser: boolean },
-  print: (text: string) => void = printText,
-): Promise<void> {
+export async function openReport(path: string, { browser }: { readonly browser: boolean }): Promise<void> {
   const page = resolve(path.replace(/(\.json)?$/, '.html'));
   await writeFile(page, renderHtml(await readReport(path)));
-  print(`${page}\n`);
+  printText(`${page}\n`);
   recordResult({ html: page });
   if (browser) await openInBrowser(page);
 }
@@ -26,11 +22,10 @@ export async function openReport(
 export async function compareReports(
   [a, b]: readonly [a: string, b: string],
   { html }: { readonly html?: string },
-  print: (text: string) => void = printText,
 ): Promise<ExitCode> {
   const diff = diffReports(await readReport(a), await readReport(b));
   if (html !== undefined) await writeFile(html, diffHtml(diff));
-  print(diffText(diff).split('\n').map(terminalLine).join('\n'));
+  printText(diffText(diff).split('\n').map(terminalLine).join('\n'));
   const rows = differences(diff).map(({ what, a, b }) => ({ what, a, b }));
   recordResult({ differences: rows });
   return rows.length === 0 ? 0 : 2;

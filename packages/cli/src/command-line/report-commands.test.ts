@@ -64,15 +64,13 @@ afterAll(() => rm(folder, { recursive: true, force: true }));
 async function runCommand(
   ...args: readonly string[]
 ): Promise<{ readonly code: number | null; said: string }> {
-  let [code, said]: [number | null, string] = [null, ''];
+  let code = 0;
   const program = new Command('report').exitOverride();
-  reportCommands(
-    program,
-    (ended) => (code = ended),
-    (text) => (said += text),
+  reportCommands(program, (ended) => (code = ended));
+  const { stdout } = await captureOutput(() =>
+    program.parseAsync([...args], { from: 'user' }).then(() => code),
   );
-  await program.parseAsync([...args], { from: 'user' });
-  return { code, said };
+  return { code, said: stdout };
 }
 
 test('open writes the page beside the report and prints its path', async () => {

@@ -2,12 +2,8 @@ import type { Command } from 'commander';
 import type { ExitCode } from '@moult/service';
 import { resultOption } from './output-options.js';
 
-/** Adds `open` and `diff` to a Commander command. `print` defaults to standard output. */
-export function reportCommands(
-  program: Command,
-  ended: (code: ExitCode) => void,
-  print?: (text: string) => void,
-): void {
+/** Adds `open` and `diff` to a Commander command. */
+export function reportCommands(program: Command, ended: (code: ExitCode) => void): void {
   // The commands' implementation is loaded on demand, to keep `--help` fast.
   const work = () => import('./open-report.js');
   program
@@ -17,7 +13,7 @@ export function reportCommands(
     .addOption(resultOption)
     .action(async (path: string, flags: { browser: boolean }) => {
       const { openReport } = await work();
-      await openReport(path, flags, print);
+      await openReport(path, flags);
     });
   program
     .command('diff <a> <b>')
@@ -28,6 +24,6 @@ export function reportCommands(
     .addOption(resultOption)
     .action(async (a: string, b: string, flags: { html?: string }) => {
       const { compareReports } = await work();
-      ended(await compareReports([a, b], flags, print));
+      ended(await compareReports([a, b], flags));
     });
 }

@@ -179,7 +179,7 @@ test('a rollback updates the report of the run that it aborts', async () => {
 
 test('the nodes that an aborted rollback left out are restored by repeating it', async () => {
   const { context } = await managedOf((await adoptedScenario('')).session);
-  expect(recoveryCommand({ intent: 'rollback', release: 'ami-1' }, context)).toMatch(/ rollback$/);
+  expect(recoveryCommand({ intent: 'rollback', release: 'ami-1' }, context).command).toBe('rollback');
 });
 
 test('status prints the last run before it needs the nodes', async () => {

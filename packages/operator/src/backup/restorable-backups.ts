@@ -101,7 +101,7 @@ export async function sayUnrestorable(
   if (others.length === 0) return;
   say(`warning: these cannot be restored to this cluster: ${others.join(', ')}`);
   const elsewhere = hints.within('OTHER').other('restore', `ID --from ${session.config.environment}`);
-  say(`To use one, define another environment as this one was at the time: ${elsewhere}`);
+  say(`To use one, define another environment as this one was at the time: ${elsewhere.text}`);
 }
 
 /** A warning must not make a command fail. */

@@ -66,7 +66,7 @@ export class RunNotices {
     const flag = `--deadline member=${String(Math.ceil(suggestedMs / 1_000))}s`;
     const command = this.#hints.other('resume', `${reasonPlaceholder} ${flag}`);
     return [
-      `queries to ${nodes.join(', ')} time out. If the members are slow but healthy, raise memberMs, also while this command runs: ${command}`,
+      `queries to ${nodes.join(', ')} time out. If the members are slow but healthy, raise memberMs, also while this command runs: ${command.text}`,
     ];
   }
 

@@ -18,7 +18,7 @@ test.each(texts)('bash reads back %j from a command that is printed, which is on
 
 test('the resume command keeps the reason exactly as given', () => {
   const said = { variables: {}, flags: {}, args: ['--because', "disk's full\nnext: $(id)"] };
-  expect(commandHints('infra-v2', 'resume', 'nx', said).again).toBe(
+  expect(commandHints('infra-v2', 'resume', 'nx', said).again.text).toBe(
     String.raw`npx nx run infra-v2:resume -- --because $'disk\'s full\nnext: $(id)'`,
   );
 });

@@ -40,7 +40,7 @@ export async function reportFinalization(
   if (begun !== null) {
     const isReady =
       runUnderWay(cluster.last) === null && repair?.out.length === 0 && repair.next === undefined;
-    const lines = [describeUnfinished(begun), ...(isReady ? [] : [`to finish it: ${next}`])];
+    const lines = [describeUnfinished(begun), ...(isReady ? [] : [`to finish it: ${next.text}`])];
     reportOutcome(cluster.runner, { lines, next: isReady ? next : undefined });
     return { state: 'unfinished', target: begun.target, by: begun.by, since: begun.at, next };
   }

@@ -19,6 +19,7 @@ export function adviseLoginsDuringRun(
   rejected: readonly RejectedLogin[] = [],
 ): Outcome {
   const next = rejected[0]?.next;
-  if (!isOngoing(situation) || printed.some((outcome) => outcome.next === next)) return { lines: [] };
+  if (!isOngoing(situation) || printed.some((outcome) => outcome.next?.text === next?.text))
+    return { lines: [] };
   return { lines: rejected.map(({ message }) => message), next };
 }

@@ -212,6 +212,6 @@ function leftOut(
   { record, left }: Extract<Known, { readonly kind: 'aborted-incomplete' }>,
   context: CommandContext,
 ): RefusedAction {
-  const because = `${describeRun(record)} was aborted with ${left.join(', ')} still out. Run ${recoveryCommand(record, context)} unless a node is unreachable.`;
+  const because = `${describeRun(record)} was aborted with ${left.join(', ')} still out. Run ${recoveryCommand(record, context).text} unless a node is unreachable.`;
   return refused('aborted-incomplete', because, context.hints.other('status'));
 }

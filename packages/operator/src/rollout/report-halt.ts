@@ -50,7 +50,7 @@ export function adaptHalts(
 }
 
 function addAdvice(halt: Halt, { lines, next }: Outcome): Halt {
-  const sentences = [...lines, ...(next === undefined ? [] : [`First run: ${next}`])];
+  const sentences = [...lines, ...(next === undefined ? [] : [`First run: ${next.text}`])];
   const when = `not yet. ${sentences.join(' ')}`;
   return { ...halt, next: halt.next.map((one) => (one.command === 'resume' ? { ...one, when } : one)) };
 }

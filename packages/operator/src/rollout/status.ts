@@ -138,7 +138,7 @@ function adviseAfterAbort(
   return {
     lines: [
       out,
-      `Decide whether to replace ${undecided.join(', ')}, which may still serve clients. Only then run: ${next}`,
+      `Decide whether to replace ${undecided.join(', ')}, which may still serve clients. Only then run: ${next.text}`,
     ],
   };
 }

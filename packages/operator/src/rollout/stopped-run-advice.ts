@@ -33,7 +33,7 @@ function chooseCommands(
     return { lines: [...problems, 'Resuming helps only once this is fixed.'], next, also };
   }
   if (next === undefined || isRunsOwnWork(plan, halt, repair)) return null;
-  const order = `Resuming alone does not help, and this repair needs the run to end. After the abort, run: ${next}`;
+  const order = `Resuming alone does not help, and this repair needs the run to end. After the abort, run: ${next.text}`;
   return { lines: [...problems, order], next: abort, also: [resume] };
 }
 

@@ -65,7 +65,7 @@ export function renewalCautions(
   const renewal = renewalUnderWay(service, note);
   const says = stage === null ? 'nothing is changed yet' : (renewal?.says(stage) ?? stage);
   const next = hints.other('renew-certificates', optionOf(service, renewal));
-  return [`The rotation of certificates and keys is not finished: ${says}. To continue: ${next}`];
+  return [`The rotation of certificates and keys is not finished: ${says}. To continue: ${next.text}`];
 }
 
 /**

@@ -104,7 +104,7 @@ async function issue(
     for (const caution of issued.cautions ?? []) session.say(cautionLine(caution));
     const anew = session.hints.other('access', `issue ${name}`);
     if (ends !== null)
-      session.say(`the credentials expire on ${ends.slice(0, 10)}; reissue them before then: ${anew}`);
+      session.say(`the credentials expire on ${ends.slice(0, 10)}; reissue them before then: ${anew.text}`);
     else if (issued.isShared !== true)
       session.say(
         `the credentials do not expire; to revoke them: ${session.hints.other('access', `end ${name}`).text}`,

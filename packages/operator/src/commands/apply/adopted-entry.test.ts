@@ -53,7 +53,7 @@ test.each([
 });
 
 test('a hint with an image names the command that takes one, in the region of the definition', async () => {
-  expect((await prod()).hints.other('upgrade', '--image ami-1')).toMatch(
+  expect((await prod()).hints.other('upgrade', '--image ami-1').text).toMatch(
     /moult cluster upgrade kv --region eu-west-1 --image ami-1$/,
   );
 });

@@ -130,10 +130,7 @@ async function scene(wanted: ResolvedCluster, answers = {}) {
   await record(running);
   const apply = async (options = {}, defined = cluster) =>
     applyChange(await readProvisionedChange(defined, session), { confirm, ...options });
-  const repairedWith = async () => {
-    await repairDefined(cluster, session);
-    return fakes.specs.at(-1);
-  };
+  const repairedWith = () => repairDefined(cluster, session).then(() => fakes.specs.at(-1));
   return { ...fake, store, said, cluster, record, apply, repairedWith };
 }
 

@@ -216,7 +216,7 @@ test('a hint repeats only the settings that its command takes', () => {
     { args: [], options, environment: {} },
     { cluster: 'orders', environment: 'prod' },
   );
-  expect(['build', 'rehearse', 'upgrade'].map((command) => hints.other(command))).toEqual([
+  expect(['build', 'rehearse', 'upgrade'].map((command) => hints.other(command).text)).toEqual([
     'npx moult build prod --cluster orders --region eu-west-1',
     'AWS_REGION=eu-west-1 MOULT_KEY_PAIR=ci npx moult rehearse prod --cluster orders',
     'npx moult apply prod --cluster orders --region eu-west-1 --key-pair ci --via ops@bastion',
@@ -225,6 +225,6 @@ test('a hint repeats only the settings that its command takes', () => {
 
 test('a hint to repair the cluster does not apply the pending edits', () => {
   const { hints } = scene().change.cluster;
-  expect(hints.by('orders-3.5.16-a', 'create')).toBe('npx moult repair prod --cluster orders');
-  expect(hints.other('create')).toBe('npx moult apply prod --cluster orders');
+  expect(hints.by('orders-3.5.16-a', 'create').text).toBe('npx moult repair prod --cluster orders');
+  expect(hints.other('create').text).toBe('npx moult apply prod --cluster orders');
 });

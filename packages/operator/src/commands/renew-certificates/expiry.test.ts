@@ -137,5 +137,5 @@ test('the cluster of a throwaway environment has its service’s name, also in p
   const config = { ...options.config, cluster: 'orders' };
   const { session } = await openThrowaway({ ...options, config }, 1_000, 'test-1');
   expect(session.folder).toMatch(/test-1.consul$/);
-  expect(session.hints.other('destroy')).toContain('--cluster consul');
+  expect(session.hints.other('destroy').text).toContain('--cluster consul');
 });

@@ -56,7 +56,7 @@ test.each([etcd, consul, postgres])(
     const { session, nodes, readAll } = await expiredCluster(real);
     const others = async () => [...(await readAll())].filter(([, text]) => !text.includes('CERTIFICATE'));
     const before = await others();
-    expect((await sayCluster(session, description)).repair?.next).toContain('renew-certificates');
+    expect((await sayCluster(session, description)).repair?.next?.command).toBe('renew-certificates');
     await renewCertificates(session, 'renew');
     expect(nodes.restarted).toEqual(['i-1', 'i-2', 'i-3']);
     expect(await readExpiry(session)).toBeNull();
@@ -69,7 +69,7 @@ test('after a failed restart, the same command finishes with the same certificat
   const { session, nodes, readAll } = await expiredCluster(etcd);
   nodes.failing = 'i-2';
   await expect(renewCertificates(session, 'renew')).rejects.toThrow('consul-2');
-  expect((await adviseExpiry(session))?.next).toContain('renew-certificates');
+  expect((await adviseExpiry(session))?.next?.command).toBe('renew-certificates');
   const stored = await readAll();
   nodes.failing = '';
   await renewCertificates(session, 'renew');

@@ -99,7 +99,7 @@ export class RestoredLogins {
       const prefix = grant === undefined ? null : this.#logins.readPrefix(grant);
       const option = prefix === null ? '' : ` --prefix ${shellWord(prefix)}`;
       const command = hints.other('access', `issue ${application}${option}`);
-      say(`The data lacks the newest login of ${application}. Issue it again: ${command}`);
+      say(`The data lacks the newest login of ${application}. Issue it again: ${command.text}`);
     }
   }
 

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import type { DesiredDeployment } from '../release/desired-deployment.js';
 import { commandHints } from '../../messages/command-hints.js';
 import { consulLoopback } from '@moult/consul-probe/internal';
+import { describeStep } from '@moult/service/internal';
 import { adviseIntermediateVersion } from './intermediate-version.js';
 
 const image = { name: 'consul', version: 'v3' };
@@ -26,7 +27,7 @@ test('a cluster first changes release at its current version', () => {
     sentence:
       'First upgrade from infra-v2 to infra-v3 at the current version, which can be rolled back, and change the version afterwards. ' +
       'Build the image consul v3 with consul 1.10.1, then run this command again.',
-    next: `${build} 1.10.1`,
+    next: describeStep(`${build} 1.10.1`),
   });
 });
 
@@ -34,7 +35,7 @@ test('within a release, the next version is advised, or the newest one if nodes 
   const refusals = [step('consul-1', '1.10.1', '1.12.9'), step('consul-2', '1.8.7', '1.9.17')];
   expect(adviseIntermediateVersion(session, refusals, 'infra-v3')).toEqual({
     sentence: 'Build the image consul v3 with consul 1.12.9, then run this command again.',
-    next: `${build} 1.12.9`,
+    next: describeStep(`${build} 1.12.9`),
   });
 });
 

@@ -24,7 +24,9 @@ export function adviseWithoutRepair(
   if (isFounding || hasQuorum || (lost.length === 0 && !lacksVoters)) return { out, problems };
   const fromBackup = canRestore ? 'restore a backup.' : "recover the cluster with the service's own tools.";
   const remedy =
-    recovery === null ? fromBackup : `rebuild the cluster: ${recovery.other('restore', '--from-survivor')}`;
+    recovery === null
+      ? fromBackup
+      : `rebuild the cluster: ${recovery.other('restore', '--from-survivor').text}`;
   const isFull =
     !lacksVoters && service.unsafe.some(({ setting, value }) => setting === 'alarm' && value === 'NOSPACE');
   const decision = isFull

@@ -70,9 +70,9 @@ async function follow(faults: readonly Breakage[], seed: number): Promise<void> 
       return;
     }
     // A refused upgrade must suggest the same next command as `status`.
-    expect(await nextOfRefusal(scenario, upgrade, 'upgrade')).toBeOneOf([null, next?.text]);
+    expect(await nextOfRefusal(scenario, upgrade, 'upgrade')).toBeOneOf([null, next]);
     const repair = await scenario.plan('heal', scenario.release('1'));
-    expect(await nextOfRefusal(scenario, repair, 'heal')).toBeOneOf([null, next?.text]);
+    expect(await nextOfRefusal(scenario, repair, 'heal')).toBeOneOf([null, next]);
     if (!hasQuorumOfData) {
       expect([next, problems.at(-1)]).toEqual([
         hints.other('backup', 'list'),
@@ -105,12 +105,12 @@ test.each([...ofThree, ...ofFive].map((faults, seed) => ({ faults, seed, name: f
 test.each([
   ['all', hints.other('restore', '--from-survivor')],
   ['quorum', hints.other('replace', 'kv-1')],
-])('if two of five have lost their data and a rebuild needs %s, the advice is %s', async (needs, command) => {
+])('if two of five have lost their data and a rebuild needs %s, the advice is %j', async (needs, command) => {
   const scenario = new Scenario({ seed: 1, nodes: 5 });
   for (const node of ['kv-1', 'kv-2']) breakNode(scenario, node, 'directory-emptied');
   scenario.world.time.pass(2 * scenario.world.profile.staleMs);
   const service = { rebuild: { needs }, backup: { method: 'volume', readPosition: () => [] } };
-  expect(advice(scenario, await scenario.observe(), { service }).next).toBe(command);
+  expect(advice(scenario, await scenario.observe(), { service }).next).toEqual(command);
 });
 
 test.each([
@@ -126,7 +126,7 @@ test.each([
   expect(problems.filter((line) => line.startsWith('  '))).toEqual(
     commands.map((one) => `  ${hints.other(one).text}`),
   );
-  expect(next).toBe(commands.length === 0 ? undefined : hints.other('backup', 'list'));
+  expect(next).toEqual(commands.length === 0 ? undefined : hints.other('backup', 'list'));
 });
 
 test.each([[['directory-emptied']], [['directory-emptied', 'directory-emptied']]] as const)(

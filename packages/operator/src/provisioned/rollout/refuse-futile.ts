@@ -24,7 +24,8 @@ export async function refuseFutileReplacement(
   const advice = repairAdvice(session, stack, seen);
   const growth = adviseGrowth(session.hints, seen);
   // A larger volume is no reason to refuse, because the rollout itself applies it.
-  const needsCommand = advice.cure === 'in-place' && (growth === null || advice.next !== growth.next);
+  const needsCommand =
+    advice.cure === 'in-place' && (growth === null || advice.next?.text !== growth.next?.text);
   if (needsCommand || needsOtherData(diagnoseStack(session.release.service, stack, seen)))
     throw CommandFailed.of('member-unhealthy', 4, [...describeCauses(seen), ...advice.problems], advice.next);
 }

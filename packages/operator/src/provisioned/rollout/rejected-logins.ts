@@ -83,7 +83,7 @@ function mergeAdvice(
   if (rejected.some((login) => isNeeded(login, restartUses))) return adviseReset(rejected, next, repair);
   if (out.length === 0 && repair.next === undefined)
     return { ...repair, problems: [...problems, ...describeRejected(rejected)], next };
-  return { ...repair, problems: [...rejected.map(describeLogin), `To reset it: ${next}`, ...problems] };
+  return { ...repair, problems: [...rejected.map(describeLogin), `To reset it: ${next.text}`, ...problems] };
 }
 
 /** Replaces the advice of a halt if a login that the run needs was changed after it began. */

@@ -93,7 +93,7 @@ function listRemedies(
 
 function describeImageDoubt(hints: CommandHints, node: string): string {
   const rebuild = hints.other('replace', `${node} --rebuild`);
-  return `No running member has the image of ${node}, so its data may be intact. Only if it was healthy on this image before, end any run, and then: ${rebuild}`;
+  return `No running member has the image of ${node}, so its data may be intact. Only if it was healthy on this image before, end any run, and then: ${rebuild.text}`;
 }
 
 function chooseRepair(advised: Advised, stack: Stack, seen: Observation, diagnosis: Diagnosis): RepairAdvice {

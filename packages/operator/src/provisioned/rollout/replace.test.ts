@@ -1,5 +1,6 @@
 import type { Rebuild } from '@moult/service';
 import { expect, test, vi } from 'vitest';
+import { describeStep } from '@moult/service/internal';
 import { formatOutcome } from '../../messages/outcome.js';
 import { commandHints } from '../../messages/command-hints.js';
 import { adviseRepair } from '../../rollout/status.js';
@@ -115,9 +116,11 @@ test('after an abort, status does not report a recovered node as out, and lists 
       ),
     );
   expect(lines({ out: [] })).toEqual([]);
-  expect(lines({ out: ['b'], next: 'replace b' })).toEqual([
+  expect(lines({ out: ['b'], next: describeStep('replace b') })).toEqual([
     'still out: b',
     `next: ${hints.other('rollback').text}`,
   ]);
-  expect(lines({ out: ['b'], next: 'replace b', comesFirst: true })).toEqual(['next: replace b']);
+  expect(lines({ out: ['b'], next: describeStep('replace b'), comesFirst: true })).toEqual([
+    'next: replace b',
+  ]);
 });

@@ -47,7 +47,9 @@ async function pinSessionToImage(
     return current.imageId === imageId ? session : { ...session, config: { ...config, imageId: 'by-name' } };
   if ((await findImage(clients.ec2Reads, release.image, imageId)).kind === 'none') return null;
   const unpin = hints.by(release.name, 'upgrade', '--image-id by-name');
-  session.say(`a rollback pins the cluster to ${imageId}; to return to the newest image later: ${unpin}`);
+  session.say(
+    `a rollback pins the cluster to ${imageId}; to return to the newest image later: ${unpin.text}`,
+  );
   return { ...session, config: { ...config, imageId } };
 }
 

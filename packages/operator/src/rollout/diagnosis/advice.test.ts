@@ -14,7 +14,11 @@ test('a remedy for an adopted cluster runs through its own ssh command', () => {
   const remedy = { instruction: 'Move the file.', command };
   expect(adviseOnProblem(hints, 'kv-2', { ...problem('blocked'), remedy })).toEqual({
     sentence: 'kv-2: Move the file.',
-    next: "npx moult cluster ssh own kv-2 -- 'sudo mv a b && sudo systemctl restart kv'",
+    next: {
+      command: 'ssh',
+      args: ['kv-2', '--', ...command.words],
+      text: "npx moult cluster ssh own kv-2 -- 'sudo mv a b && sudo systemctl restart kv'",
+    },
     cure: 'in-place',
   });
 });

@@ -61,6 +61,7 @@ export function definedHints(
     build: () => other('build'),
     within: (environment) => {
       const there = definedHints(line, { ...place, environment });
+      if (environment === place.environment) return there;
       // A step in another environment is no command on this cluster.
       return { ...there, other: (command, more) => describeStep(there.other(command, more).text) };
     },

@@ -64,7 +64,12 @@ export async function observeUntilHealthy(
     const observe = (): Promise<Observation> => gather(ports, release);
     const seen = await (ports.deadlines?.extend(extraMs, observe) ?? observe());
     const before = failures;
-    failures = new Map(failingNodes(seen).map((node) => [node, (before.get(node) ?? 0) + 1]));
+    // EC2 may still list an instance that a run has just terminated. Only a caller that waits longer than usual expects one per node.
+    const unsettled = [
+      ...failingNodes(seen),
+      ...(maxObservations > defaultObservations ? listDoubledNodes(seen) : []),
+    ];
+    failures = new Map(unsettled.map((node) => [node, (before.get(node) ?? 0) + 1]));
     const isConfirmed = [...failures.values()].every((count) => count >= maxObservations);
     if (isConfirmed || observationCount === 2 * maxObservations) return addCauses(ports, seen);
     await ports.clock.sleep(againMs);
@@ -96,4 +101,9 @@ function failingNodes({ cloud, service }: Observation): readonly string[] {
     .filter(({ answer }) => answer.kind === 'silent' || !answer.healthy)
     .map(({ node }) => node)
     .filter((node) => cloud.instances.some((one) => one.node === node && one.state === 'running'));
+}
+
+function listDoubledNodes({ cloud }: Observation): readonly string[] {
+  const nodes = cloud.instances.flatMap(({ node, state }) => (state === 'terminated' ? [] : node));
+  return nodes.filter((node, at) => nodes.indexOf(node) !== at);
 }

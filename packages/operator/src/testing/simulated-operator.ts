@@ -10,7 +10,7 @@ import {
   type NextStep,
   type RenewalMode,
 } from '../commands/api.js';
-import { type ClusterCommands, createClusterCommands } from '../commands/cluster.js';
+import { type ClusterCommands, createClusterCommands, type ClusterCaller } from '../commands/cluster.js';
 import type { CheckOptions } from '../account/settings/define-cluster.js';
 import type { DefinedCluster } from '../locate/defined-cluster.js';
 import { type Deployed, releaseName } from '../state/deployment-record.js';
@@ -165,7 +165,10 @@ export class SimulatedOperator {
     this.#interrupt = new AbortController();
     const lines: string[] = [];
     try {
-      const result = await Promise.race([method(this.#open(lines), args), endless]);
+      const result = await Promise.race([
+        method(createClusterCommands(this.createCaller(lines)), args),
+        endless,
+      ]);
       const status = name === 'status' ? (result as ClusterStatus) : undefined;
       return {
         exitCode: 0,
@@ -183,16 +186,17 @@ export class SimulatedOperator {
     }
   }
 
-  #open(lines: string[]): ClusterCommands {
+  /** The caller of a command, which collects its printed lines. */
+  createCaller(lines: string[] = []): ClusterCaller {
     const { cloud, lifetime } = this.account.session;
     const throwaway = { cloud, lifetime, auth: { kind: 'agent', socket: '/nowhere' } } as const;
-    return createClusterCommands({
+    return {
       name: 'consul',
       environment: 'prod',
       locate: (_, words) => Promise.resolve(locateByDefinition(this.#load(words), throwaway)),
       openFrontend: () => this.#openFrontend(lines),
       confirm: (question) => this.#confirm(question),
-    });
+    };
   }
 
   async #confirm(question: string): Promise<boolean> {

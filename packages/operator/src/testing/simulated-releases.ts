@@ -94,7 +94,7 @@ export class SimulatedReleases {
         strategy: this.#setup.strategy as 'swap',
         settings: simulatedSettings,
       },
-      release: this.#buildRelease(release.slice(-1)),
+      release: this.buildRelease(release.slice(-1)),
       hints: commandHints(release, name, 'bin', { variables: {}, flags: {}, args }),
       interrupts: {
         ...account.session.interrupts,
@@ -158,7 +158,8 @@ export class SimulatedReleases {
     vi.spyOn(secrets, 'restoreSecrets').mockResolvedValue();
   }
 
-  #buildRelease(version: string): DesiredDeployment {
+  /** The release `infra-vN` of the version N. */
+  buildRelease(version: string): DesiredDeployment {
     const { release } = this.account.session;
     const { access: _access, ...base } = release.service;
     delete base.keyValue;
@@ -170,7 +171,7 @@ export class SimulatedReleases {
       ...release,
       name: `infra-v${version}`,
       image: { name: 'kv', version },
-      ...(version === '1' ? {} : { previous: this.#buildRelease('1') }),
+      ...(version === '1' ? {} : { previous: this.buildRelease('1') }),
       service: {
         ...base,
         provisioning,

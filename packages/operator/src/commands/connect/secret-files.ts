@@ -1,5 +1,5 @@
-import { rmSync } from 'node:fs';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtempDisposableSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ignoreFolder } from '@moult/aws/internal';
@@ -17,23 +17,14 @@ export async function writeSecretFiles(
   textsIn: (folder: string) => Readonly<Record<string, string>>,
 ): Promise<SecretFiles> {
   // mkdtemp(3) creates the folder with mode 0700, so only its owner can open it.
-  const folder = await mkdtemp(join(tmpdir(), 'moult-connect-'));
-  const remove = (): void => rmSync(folder, { recursive: true, force: true });
+  const { path: folder, remove } = mkdtempDisposableSync(join(tmpdir(), 'moult-connect-'));
+  await using cleanUp = new AsyncDisposableStack();
   process.once('exit', remove);
-  try {
-    // TMPDIR may be inside a repository.
-    ignoreFolder(folder);
-    for (const [name, text] of Object.entries(textsIn(folder)))
-      await writeFile(join(folder, name), text, { mode: 0o600, flag: 'wx' });
-  } catch (error) {
-    remove();
-    throw error;
-  }
-  return {
-    folder,
-    [Symbol.asyncDispose]: async () => {
-      process.off('exit', remove);
-      await rm(folder, { recursive: true, force: true });
-    },
-  };
+  cleanUp.defer(() => void process.off('exit', remove));
+  cleanUp.defer(remove);
+  // TMPDIR may be inside a repository.
+  ignoreFolder(folder);
+  for (const [name, text] of Object.entries(textsIn(folder)))
+    await writeFile(join(folder, name), text, { mode: 0o600, flag: 'wx' });
+  return Object.assign(cleanUp.move(), { folder });
 }

@@ -92,9 +92,7 @@ export async function openThrowaway(
     hints: parts.hints.within(environment, { '--key-pair': environment, ...named }),
     lifetime: { kind: 'throwaway', expires },
   });
-  const close = async (): Promise<void> => {
-    await session[Symbol.asyncDispose]();
-  };
+  const close = async (): Promise<void> => session[Symbol.asyncDispose]();
   const safePoint = `when all resources of ${environment} are removed`;
   const throwaway: OpenThrowaway = {
     session,

@@ -5,12 +5,10 @@ import { type OpenThrowaway, openThrowaway, sayFailed, type Throwaway } from '..
 /** The options of a throwaway environment. */
 export interface ThrowawayOptions {
   readonly keepOnFailure?: boolean;
-  /** Time (ms) after which a sweep may remove the environment, even if this process has died. */
-  readonly lifeMs?: number;
 }
 
-/** Milliseconds after which a sweep may remove a throwaway environment. */
-const defaultLifeMs = 2 * 3_600_000;
+/** Milliseconds after which a sweep may remove a throwaway environment, even if this process has died. */
+const lifeMs = 2 * 3_600_000;
 
 /** Creates a cluster in a throwaway environment and removes it completely, even if interrupted. */
 export async function runInAccount(parts: SessionOptions, options: ThrowawayOptions): Promise<void> {
@@ -20,7 +18,7 @@ export async function runInAccount(parts: SessionOptions, options: ThrowawayOpti
 /** Runs `work` in a throwaway environment and removes it afterwards, unless a failed one is to be kept. */
 export async function runInThrowaway(
   parts: SessionOptions,
-  { keepOnFailure = false, lifeMs = defaultLifeMs }: ThrowawayOptions,
+  { keepOnFailure = false }: ThrowawayOptions,
   work: (throwaway: Throwaway) => Promise<unknown>,
 ): Promise<void> {
   const throwaway = await openThrowaway(parts, lifeMs);

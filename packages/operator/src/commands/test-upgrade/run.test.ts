@@ -52,7 +52,7 @@ function partsAt(endpoint: string): SessionOptions {
   } as unknown as SessionOptions;
 }
 
-const options = { keepOnFailure: false, lifeMs: 60_000 };
+const options = { keepOnFailure: false };
 
 test('an unsupported version path is refused with the next step, before anything is created', async () => {
   const { endpoint, actions } = await accountWith({ v2: '1.10.1', v3: '2.1.0' });

@@ -39,14 +39,11 @@ export interface SessionOptions
  * @throws {CommandFailed} if the credentials or the engine's settings are invalid, or the cluster belongs to another service.
  */
 export async function openSession(parts: SessionOptions): Promise<ClusterSession & AsyncDisposable> {
-  const session = await openAccountSession(parts);
-  try {
-    await refuseOtherService(storesOf(session), parts.release.service.name);
-    return session;
-  } catch (error) {
-    await session[Symbol.asyncDispose]();
-    throw error;
-  }
+  await using onFailure = new AsyncDisposableStack();
+  const session = onFailure.use(await openAccountSession(parts));
+  await refuseOtherService(storesOf(session), parts.release.service.name);
+  onFailure.move();
+  return session;
 }
 
 /** Opens a session without reading the cluster's records, for a command that spans environments. */

@@ -1,6 +1,6 @@
 import { GetObjectCommand, PutObjectCommand } from '@aws-sdk/client-s3';
 import { newClients } from '@moult/aws';
-import { beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, expectTypeOf, test } from 'vitest';
 import type { ClusterSession } from '../session/cluster-session.js';
 import { MemoryObjects } from '../../testing/memory-objects.js';
 import { SshPools } from '../engine/open-cluster.js';
@@ -100,4 +100,8 @@ test("the first interrupt stops Terraform's plan, and only the second stops an a
     expect(signals.stop.aborted).toBe(true);
     return Promise.resolve();
   });
+});
+
+test('the lease does not accept a session that no command was admitted for', () => {
+  expectTypeOf<ClusterSession>().not.toExtend<Parameters<typeof withClusterLease>[0]>();
 });

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { cp, mkdir, mkdtemp, readFile, rename, rm, symlink } from 'node:fs/promises';
+import { cp, mkdir, mkdtempDisposable, readFile, rename, rm, symlink } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
 import { z } from 'zod';
@@ -115,11 +115,7 @@ async function moveToCache(local: string, cached: string): Promise<void> {
 
 async function copyAtomically(source: string, target: string): Promise<void> {
   await mkdir(dirname(target), { recursive: true });
-  const work = await mkdtemp(join(dirname(target), '.part-'));
-  try {
-    await cp(source, join(work, 'package'), { recursive: true, dereference: true });
-    await rename(join(work, 'package'), target);
-  } finally {
-    await rm(work, { recursive: true, force: true });
-  }
+  await using work = await mkdtempDisposable(join(dirname(target), '.part-'));
+  await cp(source, join(work.path, 'package'), { recursive: true, dereference: true });
+  await rename(join(work.path, 'package'), target);
 }

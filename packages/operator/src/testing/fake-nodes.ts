@@ -70,14 +70,14 @@ export function fakeNodes({ lost, isFull = false, release = description.release 
 }
 
 /** Fakes every SSH pool until the current test ends. It patches the prototype, because a session under the lease creates its own pool. */
-function fakeSsh(answer: (instance: string, command: string, script: string) => object): void {
+function fakeSsh(respond: (instance: string, command: string, script: string) => object): void {
   const open = (instance: string) =>
     Promise.resolve({
       target: { name: instance },
       exec: (command: string, { input }: { readonly input: string }) =>
         Promise.resolve({
           ended: { kind: 'exited', code: 0 },
-          stdout: JSON.stringify(answer(instance, command, input)),
+          stdout: JSON.stringify(respond(instance, command, input)),
           stderr: '',
         }),
     });

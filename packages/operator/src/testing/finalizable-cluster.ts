@@ -1,6 +1,6 @@
 import { done, type MemberAnswer } from '@moult/rolling-upgrade';
 import type { Outcome, ObservedService } from '@moult/rolling-upgrade/internal';
-import type { ExitCode, Finalization } from '@moult/service';
+import type { Finalization } from '@moult/service';
 import { runRecordsOf } from '../adopted/managed-adopted.js';
 import type { Confirm } from '../rollout/confirm-write-loss.js';
 import { finalizeCluster } from '../rollout/finalize.js';
@@ -32,7 +32,7 @@ export interface FinalizableCluster extends AdoptedScenario {
   readonly service: TestService;
   /** Upgrades every node, and returns the new version. */
   upgrade(onEvent?: Runner['onEvent']): Promise<string>;
-  finalize(confirm?: Confirm): Promise<ExitCode>;
+  finalize(confirm?: Confirm): Promise<number>;
   /** The kinds of the entries in the finalization journal. */
   journal(): Promise<readonly string[]>;
   /** The cluster as a new command reads it. */

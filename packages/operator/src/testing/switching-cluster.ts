@@ -1,6 +1,6 @@
 import { done, type MemberAnswer, type ServiceDriver } from '@moult/rolling-upgrade';
 import type { Outcome, ObservedService } from '@moult/rolling-upgrade/internal';
-import type { ClusterConnection, ExitCode, ServiceDefinition } from '@moult/service';
+import type { ClusterConnection, ServiceDefinition } from '@moult/service';
 import type { SwitchoverResult } from '../commands/api.js';
 import type { OperationScope } from '../state/with-operation.js';
 import { onAbort } from '../messages/interrupts.js';
@@ -54,7 +54,7 @@ export class SwitchingCluster {
   readonly scope: OperationScope = assignCommand(this.#session, 'switchover').operations;
 
   /** Runs the command. By default, its prompt is confirmed. */
-  switchOver(node?: string, confirm: Confirm = () => Promise.resolve(true)): Promise<ExitCode> {
+  switchOver(node?: string, confirm: Confirm = () => Promise.resolve(true)): Promise<number> {
     const sleep = (ms: number): Promise<void> => {
       this.now += ms;
       this.onPause();

@@ -41,7 +41,7 @@ const settingsAfter: Readonly<Record<RunPurpose, Disruption | null>> = {
 };
 
 /** Pauses, resumes or aborts the unfinished run, or else the unfinished change of cluster settings. `format` names volumes that never held data. */
-export async function controlDefined(
+async function controlDefined(
   session: ClusterSession,
   request: ControlRequest,
   format?: readonly string[],

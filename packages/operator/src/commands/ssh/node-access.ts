@@ -83,7 +83,7 @@ export function chooseInstance(
 }
 
 /** Creates the access to an adopted cluster's machines. It needs no credentials of the service. */
-export function createAdoptedAccess({ account, cluster }: Adopted): NodeAccess {
+function createAdoptedAccess({ account, cluster }: Adopted): NodeAccess {
   const { bucket, prefix } = adoptedPlace(account.stateBucket, cluster.name);
   const pins = new S3Pins(account.clients.s3, { bucket, prefix: `${prefix}pins/` });
   return {

@@ -1,6 +1,6 @@
 import type { ServiceTraits } from '@moult/rolling-upgrade';
 import type { Scenario } from '@moult/rolling-upgrade/simulator';
-import type { ExitCode, ServiceDefinition } from '@moult/service';
+import type { ServiceDefinition } from '@moult/service';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import * as connections from '../../adopted/open-adopted.js';
 import { finalizableCluster } from '../../testing/finalizable-cluster.js';
@@ -15,7 +15,7 @@ import { switchoverCommand } from './index.js';
 /** A simulated cluster, and its command. */
 interface Subject {
   readonly scenario: Scenario;
-  readonly run: (request: SwitchoverRequest) => Promise<ExitCode>;
+  readonly run: (request: SwitchoverRequest) => Promise<number>;
   /** Leaves an upgrade unfinished. */
   readonly interruptUpgrade: () => Promise<unknown>;
 }

@@ -70,7 +70,9 @@ test('a tunnel accepts only a server certificate signed by a CA in AWS_CA_BUNDLE
   const files = ['-keyout', key, '-out', cert, '-days', '2', '-nodes'];
   execFileSync('openssl', ['req', '-x509', '-newkey', 'rsa:2048', ...files, ...name], { stdio: 'ignore' });
   const answer = (_request: IncomingMessage, response: ServerResponse): void => void response.end(identity);
-  const server = createServer({ key: readFileSync(key), cert: readFileSync(cert) }, answer);
+  // The server offers HTTP/2 but cannot speak it, so a client that accepts the offer fails.
+  const ALPNProtocols = ['h2', 'http/1.1'];
+  const server = createServer({ key: readFileSync(key), cert: readFileSync(cert), ALPNProtocols }, answer);
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
   await using proxy = await startProxy(answer, (server.address() as AddressInfo).port);

@@ -21,12 +21,14 @@ export async function createProxyAgent(environment: Environment): Promise<Agent>
   const { Agent, Pool, ProxyAgent } = await import('undici');
   const authorities = authoritiesOf(environment);
   const tls = authorities === undefined ? {} : { ca: [...authorities] };
+  // The request handler declares HTTP/1.1, whereas undici would negotiate HTTP/2.
+  const allowH2 = false;
   return new Agent({
     factory: (origin) => {
       const proxy = proxyFor(new URL(origin), environment);
-      if (proxy === null) return new Pool(origin, { connect: { timeout: connectMs, ...tls } });
+      if (proxy === null) return new Pool(origin, { allowH2, connect: { timeout: connectMs, ...tls } });
       // Do not tunnel plain HTTP, because proxies often deny CONNECT to port 80.
-      return new ProxyAgent({ uri: proxy.href, proxyTunnel: false, requestTls: tls, proxyTls: tls });
+      return new ProxyAgent({ uri: proxy.href, allowH2, proxyTunnel: false, requestTls: tls, proxyTls: tls });
     },
   });
 }

@@ -86,6 +86,8 @@ export function addCatalogueCommands(
   for (const command of catalogue.filter((one) => hasCommand(spelling, one))) {
     const { name, summary, says, example, operands } = command;
     const added = parent.command(name).description(chooseText(says, spelling) ?? summary);
+    // Commander's guess of an option could be --delete-data.
+    added.showSuggestionAfterError(command.isDestructive !== true);
     if (operand !== undefined) added.argument(operand.is, operand.says);
     if (operands !== undefined) added.argument(operands.are, operands.says);
     for (const option of listOptions(command, spelling)) added.addOption(option);

@@ -3,6 +3,7 @@ import { CommandFailed } from '@moult/service';
 import { expect, test, vi } from 'vitest';
 import { z } from 'zod';
 import { sayError } from './error-report.js';
+import { captureOutput } from '../testing/capture-output.js';
 
 function printError(error: unknown) {
   const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
@@ -64,4 +65,12 @@ test('the kind of a refused build is its code', () => {
 test('a probe’s error about missing secrets keeps its code', () => {
   const error = Object.assign(new Error('Missing.'), { reason: 'secret-missing' });
   expect(printError(error).lines).toEqual(['Missing.', 'reason: secret-missing']);
+});
+
+test('missing credentials are an ordinary error, also where no command has expected them', async () => {
+  const missing = Object.assign(new Error('Could not load credentials'), {
+    name: 'CredentialsProviderError',
+  });
+  const { stderr } = await captureOutput(() => Promise.resolve(sayError(missing)));
+  expect(stderr).toContain('reason: authentication-failed');
 });

@@ -14,6 +14,7 @@ import { reportCommands } from './report-commands.js';
 import { runProgram } from './run-program.js';
 import { addServiceCommands } from './service-commands.js';
 import { addSnapshotCommands } from './snapshot-commands.js';
+import { explainUnknownCommands } from './unknown-command.js';
 
 /**
  * Runs the `moult` command line, and returns the exit code. `definitions` are additional services whose clusters it can adopt; each
@@ -49,7 +50,7 @@ function buildMoultCommand(
     .command('image')
     .description('build, test, list and remove machine images')
     .addHelpText('after', exampleText('moult', 'image', 'prune --dry-run'));
-  addImageCommands(image);
+  addImageCommands(explainUnknownCommands(image, 'moult image'));
   addImageCheckCommand(image, flags, ended);
   const report = top
     .command('report')

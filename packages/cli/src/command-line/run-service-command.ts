@@ -16,6 +16,7 @@ import { terminalLine } from '@moult/image-builder/internal';
 import { findingLines, adoptedHints, surveyCluster, withAdoptedAccount } from '@moult/operator/internal';
 import { reportOutcome } from '@moult/operator/internal/output';
 import { CommandFailed, type ExitCode } from '@moult/service';
+import { findNearest } from '@moult/operator/internal/catalogue';
 import type { AdoptOptions } from './adopt-command.js';
 import type { MoultInvocation } from './cluster-commands.js';
 import { instanceSelection } from './run-adopt-command.js';
@@ -130,6 +131,10 @@ function fileOf(
   const service = name.toLowerCase().replace(/^\.\/|\.moult\.ya?ml$/g, '');
   const file = files.find((one) => one.name === service);
   if (file !== undefined) return file;
-  const known = files.map((one) => one.name).join(', ');
-  throw CommandFailed.ofInput(`There is no description of ${name}. Available: ${known}. ${hint}`);
+  const known = files.map((one) => one.name);
+  const nearest = findNearest(service, known);
+  const remedy = nearest === undefined ? hint : `Did you mean ${nearest}?`;
+  throw CommandFailed.ofInput(
+    `There is no description of ${name}. Available: ${known.join(', ')}. ${remedy}`,
+  );
 }

@@ -26,6 +26,10 @@ test.each([
   ['moult deploy prod', 'moult apply ENV'],
   ['moult resize prod', 'Change nodes'],
   ['moult validate', 'moult list'],
+  ['infra-v1 deploy', 'The command upgrade'],
+  ['moult cluster deploy orders', 'The command upgrade'],
+  ['moult service print kafak', 'Did you mean kafka?'],
+  ['moult adopt orders --service ectd', 'Did you mean etcd?'],
   ['moult rotate-passwords prod', '--passwords'],
   ['moult prod status --json', 'moult status prod --json'],
   ['moult cluster orders status', 'moult cluster status orders'],
@@ -39,6 +43,13 @@ test.each([
   'moult finalise prod',
   'moult cluster relase orders',
   'infra-v1 destry',
+  'infra-v1 resize',
+  'moult image prun',
+  'moult image remov',
 ])('%s suggests nothing', async (line) => {
   expect(await mistype(line)).toMatch(/^error: unknown command '\w+'\n$/);
+});
+
+test('a misspelled option of a destructive command gets no guess', async () => {
+  expect(await mistype('moult destroy prod --delete-dat')).toBe("error: unknown option '--delete-dat'\n");
 });

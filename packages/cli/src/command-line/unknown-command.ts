@@ -13,6 +13,7 @@ const hints: readonly { readonly words: readonly string[]; readonly use: string;
     use: 'apply',
     says: 'Change nodes, instanceType or volume in moult.config.ts, then run moult apply ENV.',
   },
+  { words: ['apply', 'deploy'], use: 'upgrade', says: 'The command upgrade replaces the machines.' },
   {
     words: ['validate'],
     use: 'list',
@@ -31,9 +32,11 @@ const hints: readonly { readonly words: readonly string[]; readonly use: string;
 ];
 
 /** Safety rule: a guess never suggests a command that destroys something, because a user may paste it unread. */
-const destructive = new Set(
-  catalogue.filter(({ isDestructive }) => isDestructive === true).map(({ name }) => name),
-);
+const destructive = new Set([
+  ...catalogue.filter(({ isDestructive }) => isDestructive === true).map(({ name }) => name),
+  'prune',
+  'revoke',
+]);
 
 /** Explains a command line whose first word is none of `names`. `launcher` precedes the words. Pure. */
 export function explainUnknownCommand(
@@ -46,6 +49,7 @@ export function explainUnknownCommand(
   if (hint !== undefined) return `${unknown}\n${hint.says}`;
   if (names.includes(next))
     return `${unknown}\nThe command comes first: ${[launcher, next, word, ...rest].join(' ')}`;
+  if (hints.some(({ words }) => words.includes(word))) return unknown;
   const nearest = findNearest(
     word,
     names.filter((name) => !destructive.has(name)),

@@ -23,6 +23,8 @@ export function createProgram(terminal: Terminal): Command {
   const program = new Command('local-cloud')
     .description('Runs an EC2 endpoint on this machine whose instances are real machines.')
     .showHelpAfterError()
+    // A guess could be `down`, and the help that follows lists every command.
+    .showSuggestionAfterError(false)
     .addHelpText('after', '\nExit codes: 0 done, 1 failed, 130 interrupted (and cleaned up).');
   const guarded = (act: () => Promise<void>) => runGuarded(terminal, act);
   program

@@ -20,9 +20,9 @@ export async function readAccountId({ sts }: Clients, cloud: CloudAccess): Promi
 }
 
 /** Converts an error from a command's first AWS request into a failure that blames either the network or the credentials. */
-export function credentialsFailed(error: unknown, cloud: CloudAccess): CommandFailed {
+export function credentialsFailed(error: unknown, cloud?: CloudAccess): CommandFailed {
   const because = errorMessage(error);
-  const where = cloud.client.endpoint ?? 'AWS';
+  const where = cloud?.client.endpoint ?? 'AWS';
   if (!isAboutCredentials(error)) {
     const advice = certificateAdvice(error);
     const next = advice === null ? '' : `; ${advice}`;

@@ -68,7 +68,7 @@ test('status of an adopted cluster uses the service’s terms', async () => {
   const account = { ...session.account, services: [{ name: 'etcd', load }] };
   const cluster = await managedOf({ ...session, account, opened: { ...session.opened, roleNames } });
   expect(cluster.runner.roleNames).toEqual(roleNames);
-  await printClusterStatus(cluster);
+  await printClusterStatus(cluster.forCommand('read'));
   expect(lines.filter((line) => line.includes(', primary'))).toHaveLength(2);
   expect(lines.join('\n')).not.toMatch(/leader|voter|term \d/);
 });
@@ -93,7 +93,9 @@ test('a resumed run is verified too, and its report keeps the state from before 
     interrupts: { ...session.account.interrupts, readStopRequest },
   } as const;
   expect(await upgrade({ ...world, session: { ...session, account } })).toBe(130);
-  expect(await printClusterStatus(await managedOf(session))).toMatchObject({ situation: 'under-way' });
+  expect(await printClusterStatus((await managedOf(session)).forCommand('read'))).toMatchObject({
+    situation: 'under-way',
+  });
 
   await controlRun(await managedOf(session), { kind: 'resume', because: 'test' });
   const report = await reportOf(world);
@@ -185,6 +187,6 @@ test('the nodes that an aborted rollback left out are restored by repeating it',
 test('status prints the last run before it needs the nodes', async () => {
   const { session, lines } = await adoptedScenario('');
   const cluster = await readManagedAdopted(session, () => Promise.reject(new Error('no SSH key')));
-  await expect(printClusterStatus(cluster)).rejects.toThrow('no SSH key');
+  await expect(printClusterStatus(cluster.forCommand('read'))).rejects.toThrow('no SSH key');
   expect(lines).toEqual(['no run is on record here']);
 });

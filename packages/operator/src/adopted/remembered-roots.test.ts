@@ -188,7 +188,7 @@ test('status advises no rollback while another adopted node is unreachable', asy
   const world = await createWorld();
   await leaveNodeOut(world);
   world.scenario.world.lose('kv-3');
-  await printClusterStatus(await managedOf(world.session));
+  await printClusterStatus((await managedOf(world.session)).forCommand('read'));
   expect(world.lines.at(-1)).toMatch(/^Decide whether to replace kv-3,/);
 });
 

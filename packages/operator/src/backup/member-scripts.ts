@@ -1,7 +1,7 @@
 import type { ScriptTarget } from '@moult/aws/internal';
 import { openForObservation, SshPools } from '../provisioned/engine/open-cluster.js';
 import { buildConnectionTarget } from '../provisioned/rollout/open-run.js';
-import { type ClusterSession, readCurrentStackState } from '../provisioned/session/cluster-session.js';
+import { readCurrentStackState, type MemberSession } from '../provisioned/session/cluster-session.js';
 import { callMs, listRunningMembers } from './members.js';
 
 /**
@@ -9,7 +9,7 @@ import { callMs, listRunningMembers } from './members.js';
  * scripts must not change a member. Those that still run when `work` ends are abandoned.
  */
 export async function withMemberScripts<Value>(
-  session: ClusterSession,
+  session: MemberSession,
   deadlineMs: number,
   work: (targets: readonly ScriptTarget[]) => Promise<Value>,
 ): Promise<Value> {

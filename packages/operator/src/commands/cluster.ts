@@ -50,8 +50,6 @@ type Run = <Request extends object, Result>(
   request: NoInfer<Request> & CommandOptions,
 ) => Promise<Execution<Result>>;
 
-type Methods<Names extends keyof Cluster> = Pick<Cluster, Names>;
-
 /** Creates the commands of one cluster in one environment. It opens nothing: each command connects, and disconnects again. */
 export function createClusterCommands(caller: ClusterCaller): ClusterCommands {
   const closed = new AbortController();
@@ -83,23 +81,7 @@ const selectResult = <Result>({ result }: Execution<Result>): Result => result;
 const selectNothing = (): void => undefined;
 const selectChanges = ({ changes }: Execution<unknown>): ChangeResult => changes;
 
-function createChangeMethods(
-  run: Run,
-): Methods<
-  | 'abort'
-  | 'apply'
-  | 'build'
-  | 'destroy'
-  | 'finalize'
-  | 'pause'
-  | 'plan'
-  | 'renewCertificates'
-  | 'repair'
-  | 'replace'
-  | 'resume'
-  | 'rollback'
-  | 'switchover'
-> {
+function createChangeMethods(run: Run) {
   return {
     build: async (options = {}) =>
       ((await run(buildCommand, options)).changes['images'] ?? []) as BuiltImage[],
@@ -125,12 +107,10 @@ function createChangeMethods(
       run(resumeCommand, { ...options, because, deadline: options?.deadlinesMs }).then(selectChanges),
     abort: (because, options) => run(abortCommand, { ...options, because }).then(selectChanges),
     destroy: (options = {}) => run(destroyCommand, options).then(selectResult),
-  };
+  } satisfies Partial<Cluster>;
 }
 
-function createReadMethods(
-  run: Run,
-): Methods<'connect' | 'journal' | 'logs' | 'outputs' | 'policy' | 'preflight' | 'ssh' | 'status'> {
+function createReadMethods(run: Run) {
   return {
     status: (options = {}) => run(statusCommand, options).then(({ result, next }) => ({ ...result, next })),
     outputs: (options = {}) => run(outputsCommand, options).then(selectResult),
@@ -154,24 +134,10 @@ function createReadMethods(
     },
     preflight: (options = {}) => run(preflightCommand, options).then(selectResult),
     policy: (options = {}) => run(policyCommand, options).then(selectResult),
-  };
+  } satisfies Partial<Cluster>;
 }
 
-function createDataMethods(
-  run: Run,
-): Methods<
-  | 'abandonRestore'
-  | 'backup'
-  | 'deleteBackup'
-  | 'enableAuthentication'
-  | 'issueAccess'
-  | 'listAccess'
-  | 'listBackups'
-  | 'restore'
-  | 'restoreFromSurvivor'
-  | 'revokeAccess'
-  | 'sweep'
-> {
+function createDataMethods(run: Run) {
   return {
     issueAccess: async (name, options) =>
       (await run(accessCommand, { ...options, what: ['issue', name], delivery: 'result' }))
@@ -192,5 +158,5 @@ function createDataMethods(
       run(restoreCommand, { ...options, id, fromSurvivor: true }).then(selectResult),
     abandonRestore: (options) => run(restoreCommand, { ...options, abandon: true }).then(selectResult),
     sweep: (options = {}) => run(sweepCommand, options).then(selectResult),
-  };
+  } satisfies Partial<Cluster>;
 }

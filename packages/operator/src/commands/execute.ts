@@ -65,6 +65,7 @@ export async function execute<Request extends object, Result>(
   const output = collectOutput(
     caller.openFrontend(AbortSignal.any([signal, failed.signal]), (error) => failed.abort(error)),
   );
+  const { frontend } = output;
   const words = formatWords(command, request);
   let again: NextStep | undefined;
   // Only the request says which command and arguments repeat it.
@@ -77,16 +78,14 @@ export async function execute<Request extends object, Result>(
     implementation.checkRequest?.(request);
     const located = await caller.locate(command, words);
     again = located.hints.again;
-    const result = await openAndRun({ ...command, ...implementation }, request, {
-      located,
-      caller,
-      frontend: output.frontend,
+    const result = await openAndRun({ ...command, ...implementation }, request, located, {
+      ...caller,
+      frontend,
     });
     failed.signal.throwIfAborted();
     return { result, changes: output.changes, next: findStep(output.outcome.next) };
   } catch (error) {
-    if (error instanceof CommandStopped)
-      reportOutcome({ say: output.frontend.say, frontend: output.frontend }, error.outcome);
+    if (error instanceof CommandStopped) reportOutcome({ say: frontend.say, frontend }, error.outcome);
     const cause: unknown = failed.signal.aborted ? failed.signal.reason : error;
     if (cause instanceof CommandStopped) {
       const { message, reasons, next } = output.outcome;
@@ -110,11 +109,8 @@ export async function execute<Request extends object, Result>(
 function openAndRun<Request extends RunOptions, Result>(
   command: LoadedCommand<Request, Result>,
   request: Request,
-  {
-    located,
-    caller,
-    frontend,
-  }: { readonly located: LocatedCluster; readonly caller: Caller; readonly frontend: Frontend },
+  located: LocatedCluster,
+  { confirm, frontend }: Pick<Caller, 'confirm'> & { readonly frontend: Frontend },
 ): Promise<Result> {
   const { definition, variables, hints } = located;
   const local = definition === null ? undefined : command.runOnDefinition?.(definition, request, frontend);
@@ -122,7 +118,7 @@ function openAndRun<Request extends RunOptions, Result>(
   const describe = ({ first: signal }: Interrupts) => ({
     definition,
     variables,
-    confirm: (question: string) => caller.confirm(question, { next: `${hints.again.text} --yes`, signal }),
+    confirm: (question: string) => confirm(question, { next: `${hints.again.text} --yes`, signal }),
   });
   const { runAdopted, runInAccount } = command;
   const start = { ...command, frontend };

@@ -5,6 +5,7 @@ import { z } from 'zod';
 import type { NextStep } from '@moult/service/internal';
 import { ConfigUnreadable } from '../account/settings/load.js';
 import { TerraformFailed } from '../provisioned/terraform/terraform.js';
+import { credentialsFailed } from '../account/open-account.js';
 
 /** Converts any error to a failure with sentences, reason codes and an exit code. `again` follows a failure of Terraform. Pure. */
 export function toFailure(error: unknown, again?: NextStep): CommandFailed {
@@ -16,6 +17,7 @@ export function toFailure(error: unknown, again?: NextStep): CommandFailed {
   if (!(error instanceof Error)) return CommandFailed.of('unexpected-error', 1, String(error));
   if (error.name === 'AbortError')
     return CommandFailed.of('interrupted', 130, `${error.message}; to resume, run the same command again.`);
+  if (error.name === 'CredentialsProviderError') return credentialsFailed(error);
   if (error instanceof z.ZodError) return CommandFailed.ofInput(describeIssues(error));
   const isPlain =
     error instanceof ConfigUnreadable || error instanceof BuildRefused || error.name === 'Error';

@@ -4,5 +4,9 @@ import { closestMatch } from 'leven';
 export function findNearest(word: string, candidates: readonly string[]): string | undefined {
   const lowered = candidates.map((one) => one.toLowerCase());
   const match = closestMatch(word.toLowerCase(), lowered, { maxDistance: word.length < 5 ? 1 : 2 });
-  return match === undefined ? undefined : candidates[lowered.indexOf(match)];
+  // Two swapped letters count as two edits, which a short word does not allow.
+  const sort = (text: string): string => text.toLowerCase().split('').sort().join('');
+  return match === undefined
+    ? candidates.find((one) => sort(one) === sort(word))
+    : candidates[lowered.indexOf(match)];
 }

@@ -41,7 +41,7 @@ async function recordBegun(world: FinalizableCluster, version: string): Promise<
 }
 
 async function statusOf(cluster: ManagedCluster): Promise<RunStatus['finalization']> {
-  return (await printClusterStatus(cluster)).finalization;
+  return (await printClusterStatus(cluster.forCommand('read'))).finalization;
 }
 
 /** Opens the cluster with one of the simulation's images as the rollout target. */

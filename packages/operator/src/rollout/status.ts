@@ -12,7 +12,7 @@ import type { OperationScope } from '../state/with-operation.js';
 import { type Outcome, reportOutcome } from '../messages/outcome.js';
 import { type FinalizationStatus, reportFinalization } from './finalization-state.js';
 import { adviseLoginsDuringRun } from './login-status.js';
-import type { Described, ManagedCluster, RepairAdvice } from './managed-cluster.js';
+import type { Described, RepairAdvice, AdmittedCluster } from './managed-cluster.js';
 import type { CommandContext } from './next-action.js';
 import { findUndecidedNodes, recoveryCommand, omitRollback } from './recovery-command.js';
 import { isOngoing, type Situation } from './situation.js';
@@ -32,9 +32,12 @@ export interface RunStatus {
 
 /** Prints the current run and the health of every member. Changes nothing. */
 export async function printClusterStatus<Details extends Described>(
-  cluster: Omit<ManagedCluster, 'describe'> & { describe(): Promise<Details> },
+  cluster: Pick<
+    AdmittedCluster,
+    'context' | 'finalizer' | 'last' | 'records' | 'runner' | 'scope' | 'situation'
+  > & { describe(): Promise<Details> },
 ): Promise<Details & RunStatus> {
-  const { runner, last, situation, context, scope } = cluster.forCommand('read');
+  const { runner, last, situation, context, scope } = cluster;
   const { progress, pointer } = last;
   const unfinished = await readUnfinished(scope, { last });
   const outcomes: Outcome[] = [];

@@ -42,6 +42,8 @@ export async function createAccount(...now: (number | null)[]): Promise<FailingA
 /** The command that `status` advises. */
 export async function readNext({ session }: FailingAccount): Promise<string | undefined> {
   const said: string[] = [];
-  await printClusterStatus(await readProvisioned({ ...session, say: (line) => void said.push(line) }));
+  await printClusterStatus(
+    (await readProvisioned({ ...session, say: (line) => void said.push(line) })).forCommand('read'),
+  );
   return said.find((line) => line.startsWith('next: '))?.replace('next: npx infra-v1 ', '');
 }

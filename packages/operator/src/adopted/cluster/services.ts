@@ -5,6 +5,7 @@ import {
   requireCapability,
   type ServiceDefinition,
 } from '@moult/service';
+import { findNearest } from '../../messages/nearest.js';
 
 /** A service that the program offers, loaded on demand. */
 export interface ServiceEntry {
@@ -31,11 +32,14 @@ export async function loadAdoptableService(
 ): Promise<AdoptableService> {
   const entry = services.find((one) => one.name === name);
   if (entry !== undefined) return forAdoption(await entry.load());
-  const known = services.map((one) => one.name).join(', ');
+  const known = services.map((one) => one.name);
+  const nearest = findNearest(name, known);
+  const remedy = `Run the command in the folder with ${name}.moult.yaml, or use a program that passes its definition to moultProgram.`;
+  const because = `The service ${name} is unknown; this program has ${known.join(', ')}.`;
   throw CommandFailed.of(
     'not-supported',
     1,
-    `The service ${name} is unknown; this program has ${known}. Run the command in the folder with ${name}.moult.yaml, or use a program that passes its definition to moultProgram.`,
+    `${because} ${nearest === undefined ? remedy : `Did you mean ${nearest}?`}`,
   );
 }
 

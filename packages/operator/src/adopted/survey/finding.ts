@@ -55,3 +55,8 @@ export function findingLines(findings: readonly Finding[]): readonly string[] {
     }),
   );
 }
+
+/** A finding that blocks the adoption. Pure. */
+export function createBlocker(reason: Reason, says: string, next?: string): Finding {
+  return { kind: 'refused', reason, says, ...(next === undefined ? {} : { next }) };
+}

@@ -1,7 +1,6 @@
 import { type InstanceSelection, type InstanceSurvey, tagKeys, tagOf } from '@moult/aws/internal';
 import { shellWord } from '../../messages/shell-word.js';
-import type { Finding } from './finding.js';
-import type { Reason } from '@moult/service';
+import { type Finding, createBlocker } from './finding.js';
 import { formatAwsCommand } from '../../messages/aws-command.js';
 
 /** Labels an instance with its `Name` tag and its id. */
@@ -19,23 +18,25 @@ export function judgeInstances(
 }
 
 function missing(meant: InstanceSelection, found: readonly InstanceSurvey[]): readonly Finding[] {
-  const refused = (reason: Reason, says: string): Finding => ({ kind: 'refused', reason, says });
   switch (meant.by) {
     case 'id':
       return meant.ids
         .filter((id) => !found.some((one) => one.id === id))
         .map((id) =>
-          refused('instance-not-found', `there is no instance ${id} in this region, or it is terminated.`),
+          createBlocker(
+            'instance-not-found',
+            `there is no instance ${id} in this region, or it is terminated.`,
+          ),
         );
     case 'name':
       return meant.names.flatMap((name) => {
         const named = found.filter(({ tags }) => tagOf(tags, 'Name') === name);
         if (named.length === 0)
-          return [refused('instance-not-found', `no instance has the tag Name=${name}.`)];
+          return [createBlocker('instance-not-found', `no instance has the tag Name=${name}.`)];
         if (named.length === 1) return [];
         const ids = named.map(({ id }) => id).join(', ');
         return [
-          refused(
+          createBlocker(
             'instance-ambiguous',
             `${ids} have the same name ${name}: select them by ID with --instances.`,
           ),
@@ -43,7 +44,7 @@ function missing(meant: InstanceSelection, found: readonly InstanceSurvey[]): re
       });
     case 'tag':
       return found.length === 0
-        ? [refused('instance-not-found', `no instance has the tag ${meant.key}=${meant.value}.`)]
+        ? [createBlocker('instance-not-found', `no instance has the tag ${meant.key}=${meant.value}.`)]
         : [];
   }
 }
@@ -70,13 +71,7 @@ export function groupOf(tags: InstanceSurvey['tags']): string | undefined {
 function judgeInstance(instance: InstanceSurvey): readonly Finding[] {
   const { id, state, tags, root, rootIsLocal, data, keyPair, instanceType = '' } = instance;
   const node = instanceLabel(instance);
-  const refused = (reason: Reason, says: string, next?: string): Finding => ({
-    kind: 'refused',
-    reason,
-    node,
-    says,
-    ...(next === undefined ? {} : { next }),
-  });
+  const refused: typeof createBlocker = (...finding) => ({ ...createBlocker(...finding), node });
   const ending = data.filter(({ endsWithInstance }) => endsWithInstance === 'yes');
   return [
     ...(state === 'running'

@@ -2,12 +2,11 @@ import type { InstanceSurvey, MachineFacts, ServerFacts } from '@moult/aws/inter
 import { unitName } from '../cluster/record.js';
 import type { AdoptableService } from '../cluster/services.js';
 import { judgeCompanionData } from './companions.js';
-import type { Finding } from './finding.js';
+import { type Finding, createBlocker } from './finding.js';
 import { judgeOtherData } from './other-data.js';
 import { judgeOtherServers } from './other-servers.js';
 import { userDataText } from './user-data-text.js';
 import { judgeUserData } from './user-data.js';
-import type { Reason } from '@moult/service';
 
 /** An inspected machine and its EC2 data. */
 export interface SurveyedMachine {
@@ -165,19 +164,13 @@ function judgeData(
   { data, root }: InstanceSurvey,
   rootData: 'to-move' | undefined,
 ): readonly Finding[] {
-  const refused = (reason: Reason, says: string, next?: string): Finding => ({
-    kind: 'refused',
-    reason,
-    says,
-    ...(next === undefined ? {} : { next }),
-  });
   const { volumes, mount, dataOnRoot, logsOnRoot } = server;
   if (dataOnRoot || (root !== undefined && volumes.includes(root))) {
     const says = `the data in ${server.data} is on the root volume, which an upgrade replaces.`;
     return rootData === 'to-move'
       ? [{ kind: 'fact', says, next: 'It will be moved to a separate volume.' }]
       : [
-          refused(
+          createBlocker(
             'data-on-root',
             says,
             'Add --move-data to move it to a separate volume, one node at a time.',
@@ -187,7 +180,7 @@ function judgeData(
   const [volume] = volumes;
   if (volume === undefined)
     return [
-      refused(
+      createBlocker(
         'data-volume-unsupported',
         `${server.device}, which holds the data, cannot be mapped to an EBS volume ID.`,
         'Use a Nitro instance type: Moult identifies volumes by their NVMe device names.',
@@ -197,21 +190,31 @@ function judgeData(
     ...(volumes.length === 1
       ? []
       : [
-          refused(
+          createBlocker(
             'data-volume-unsupported',
             `the data is on several volumes: ${volumes.join(', ')}; Moult supports one per node.`,
           ),
         ]),
     ...(data.some((one) => one.volume === volume)
       ? []
-      : [refused('data-volume-unsupported', `EC2 does not list ${volume} as attached to this instance.`)]),
+      : [
+          createBlocker(
+            'data-volume-unsupported',
+            `EC2 does not list ${volume} as attached to this instance.`,
+          ),
+        ]),
     ...notAtBoot(mount),
     ...(mount.uuid === ''
-      ? [refused('data-volume-unsupported', `the file system at ${mount.at} has no UUID to find it by.`)]
+      ? [
+          createBlocker(
+            'data-volume-unsupported',
+            `the file system at ${mount.at} has no UUID to find it by.`,
+          ),
+        ]
       : []),
     ...(logsOnRoot
       ? [
-          refused(
+          createBlocker(
             'data-on-root',
             'the write-ahead log is on the root volume, or a linked directory is outside the data volume, which is all that an upgrade keeps.',
           ),

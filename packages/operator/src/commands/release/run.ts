@@ -1,4 +1,5 @@
-import { rm, stat } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { removeObjects } from '@moult/aws/internal';
 import { observeCurrentRun } from '../../state/current-run.js';
@@ -53,7 +54,7 @@ async function removeRecords(
   // The service's snapshots on this machine contain all its data, including tokens, so they are deleted too or the user is told about them.
   const own = join(account.folder, cluster.name, 'snapshots');
   if (snapshots === 'remove') await rm(own, { recursive: true, force: true });
-  else if (await isThere(own))
+  else if (existsSync(own))
     account.say(`the service's own snapshots stay in ${own}, with all its data: remove them`);
   await rememberRoots(account, cluster, last.progress);
   await removeObjects(
@@ -63,12 +64,5 @@ async function removeRecords(
   );
   account.say(
     `${cluster.name} is no longer adopted: its record was deleted, and the cluster was not changed`,
-  );
-}
-
-async function isThere(path: string): Promise<boolean> {
-  return stat(path).then(
-    () => true,
-    () => false,
   );
 }

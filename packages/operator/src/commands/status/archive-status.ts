@@ -3,13 +3,13 @@ import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { withMemberScripts } from '../../backup/member-scripts.js';
 import { type ArchiveState, judgeArchive, unknownArchive } from './judge-archive.js';
 import type { ArchiveStatus } from '../results.js';
-import type { ClusterSession } from '../../provisioned/session/cluster-session.js';
+import type { MemberSession } from '../../provisioned/session/cluster-session.js';
 
 /** The deadline for reading the archive's state (ms). It exceeds the script's own limits. */
 const readMs = 100_000;
 
 /** Reads and prints the state of point-in-time recovery. Undefined if the cluster has none. A failed read is a problem of the result. */
-export async function readArchiveStatus(session: ClusterSession): Promise<ArchiveStatus | undefined> {
+export async function readArchiveStatus(session: MemberSession): Promise<ArchiveStatus | undefined> {
   const { archive: settings, service } = session.release;
   const monitor = service.backup?.archive?.monitor;
   if (settings === undefined || monitor === undefined) return undefined;

@@ -6,7 +6,7 @@ import { warnOfMissingDenial } from '../../provisioned/stack/role-denial.js';
 import { shellWord } from '../../messages/shell-word.js';
 import type { DefinedCluster } from '../../locate/defined-cluster.js';
 import type { Running } from './missing-protections.js';
-import type { AccountSession, ClusterSession } from '../../provisioned/session/cluster-session.js';
+import type { AccountSession, MemberSession } from '../../provisioned/session/cluster-session.js';
 
 type Cluster = Pick<DefinedCluster, 'hints' | 'invocation' | 'service'>;
 
@@ -16,7 +16,7 @@ type Cluster = Pick<DefinedCluster, 'hints' | 'invocation' | 'service'>;
  */
 export async function readMissingIsolation(
   cluster: Cluster,
-  session: ClusterSession,
+  session: MemberSession,
   running: Running,
 ): Promise<readonly string[]> {
   const warnings = await Promise.all([
@@ -35,7 +35,7 @@ export function readMissingDenial(session: AccountSession, command: string): Pro
 /** Warns of the protections that a cluster's data lacks. Never rejects. */
 export function readMissingDataProtections(
   cluster: Pick<Cluster, 'hints' | 'service'>,
-  session: ClusterSession,
+  session: MemberSession,
   running: Running,
 ): Promise<readonly string[]> {
   return attempt("the protections in the cluster's data", checkData(cluster, session, running));
@@ -71,7 +71,7 @@ export async function readOutdatedWorkflows(folder: string): Promise<readonly st
 /** All members share the data, so one of them is queried. */
 async function checkData(
   { service, hints }: Pick<Cluster, 'hints' | 'service'>,
-  session: ClusterSession,
+  session: MemberSession,
   { stack, nodes: [node] }: Running,
 ): Promise<readonly string[]> {
   const protections = service.provisioning?.dataProtections ?? [];

@@ -6,7 +6,7 @@ import { openObservedCluster } from '../../provisioned/rollout/open-run.js';
 import {
   secretsOf,
   type AccountSession,
-  type ClusterSession,
+  type MemberSession,
 } from '../../provisioned/session/cluster-session.js';
 import type { DefinedCluster } from '../../locate/defined-cluster.js';
 import { formatAwsCommand } from '../../messages/aws-command.js';
@@ -45,7 +45,7 @@ export interface Running {
 /** Warns of the protections that the nodes of a defined cluster lack. */
 export async function readMissingProtections(
   { hints, invocation, service }: Cluster,
-  session: ClusterSession,
+  session: MemberSession,
   running: Running,
 ): Promise<readonly string[]> {
   // `status` reads too little of the definition to have its recipe or its pin.
@@ -61,7 +61,7 @@ export async function readMissingProtections(
 
 /** Warns of the protections that the nodes of a ready-made release lack. A release has no recipe, so only those of all images count. */
 export function readMissingReleaseProtections(
-  session: ClusterSession,
+  session: MemberSession,
   running: Running,
 ): Promise<readonly string[]> {
   const { release, hints } = session;
@@ -76,7 +76,7 @@ export function readMissingReleaseProtections(
 
 /** It asks the nodes, because the lock file may already pin another image. A node that does not respond is left out. */
 async function describeMissing(
-  session: ClusterSession,
+  session: MemberSession,
   { stack, nodes }: Running,
   protections: readonly Protection[],
   remedy: string,
@@ -125,7 +125,7 @@ function listServiceProtections(service: Cluster['service'], session: AccountSes
 
 /** Returns the nodes that lack each protection. */
 async function findLackingNodes(
-  session: ClusterSession,
+  session: MemberSession,
   { stack, nodes }: { readonly stack: ClusterDescription; readonly nodes: readonly string[] },
   protections: readonly Protection[],
 ): Promise<readonly (readonly string[])[]> {

@@ -8,7 +8,7 @@ import type { DefinedCluster } from '../../locate/defined-cluster.js';
 import {
   secretsOf,
   type AccountSession,
-  type ClusterSession,
+  type MemberSession,
 } from '../../provisioned/session/cluster-session.js';
 import { readArchiveStatus } from './archive-status.js';
 import type { ArchiveStatus, ClusterStatus } from '../results.js';
@@ -37,7 +37,7 @@ export function chooseBackupLimit(
 
 /** Reads the archive's state, the newest restorable backup and the stored certificates, and warns of an overdue backup. A part that cannot be read is null. */
 export async function readMonitoring(
-  session: ClusterSession,
+  session: MemberSession,
   limit: BackupLimit | undefined,
 ): Promise<Monitoring> {
   const archive = await readArchiveStatus(session);

@@ -9,15 +9,16 @@ import {
 } from './missing-isolation.js';
 import { readMissingProtections, readMissingReleaseProtections } from './missing-protections.js';
 import type { Status } from '../../provisioned/rollout/operate.js';
-import { readProvisioned } from '../../provisioned/rollout/provisioned-cluster.js';
 import { formatNodeHints } from '../../messages/ssh-command.js';
 import { printClusterStatus, type RunStatus } from '../../rollout/status.js';
 import type { OpenAdopted, OpenProvisioned } from '../command.js';
 import type { ClusterStatus, NodeStatus } from '../results.js';
 import { chooseBackupLimit, readBackupStatus, readMonitoring } from './monitoring.js';
 import { describeWithWarnings } from './status-warnings.js';
-import type { AccountSession } from '../../provisioned/session/cluster-session.js';
+import type { AccountSession, MemberSession } from '../../provisioned/session/cluster-session.js';
 import { type WithStepTexts, withStepTexts } from '../../messages/command-hints.js';
+import { observeProvisioned } from '../../provisioned/rollout/provisioned-cluster.js';
+import { assignCommand } from '../../provisioned/session/admit-session.js';
 
 /** The current run, and the health of every member. */
 export type StatusResult = Omit<ClusterStatus, 'next'>;
@@ -26,8 +27,8 @@ export type StatusResult = Omit<ClusterStatus, 'next'>;
 export async function runProvisioned({
   definition,
   session,
-}: OpenProvisioned): Promise<WithStepTexts<Status> & StatusResult> {
-  const managed = await readProvisioned(session);
+}: OpenProvisioned<MemberSession>): Promise<WithStepTexts<Status> & StatusResult> {
+  const managed = await observeProvisioned(session);
   const describe: typeof managed.describe = async () => {
     const details = await describeWithWarnings(session, managed, (running) =>
       definition === null
@@ -53,7 +54,11 @@ export async function runProvisioned({
         : readMonitoring(session, chooseBackupLimit(definition));
     return { ...details, ...(await monitoring) };
   };
-  const status = await printClusterStatus({ ...managed, describe });
+  const status = await printClusterStatus({
+    ...managed,
+    describe,
+    scope: assignCommand(session, 'read').operations,
+  });
   return { ...withStepTexts(status), nodes: listProvisionedNodes(status) };
 }
 
@@ -77,7 +82,7 @@ export function runAdopted(adopted: OpenAdopted): Promise<StatusResult> {
       ? []
       : await readOutdatedWorkflows(definition.invocation.folder))
       account.say(`warning: ${warning}`);
-    const status = await printClusterStatus(managed);
+    const status = await printClusterStatus(managed.forCommand('read'));
     return { ...withStepTexts(status), nodes: listAdoptedNodes(status) };
   });
 }

@@ -7,7 +7,7 @@ type Provisioned = Awaited<ReturnType<typeof readProvisioned>>;
 /** Describes a cluster, and adds and prints the warnings of further checks. They run only if the cluster exists. */
 export async function describeWithWarnings(
   { say }: Pick<ClusterSession, 'say'>,
-  managed: Provisioned,
+  managed: Pick<Provisioned, 'describe' | 'stack'>,
   startChecks: (running: Running) => readonly Promise<readonly string[]>[],
 ): ReturnType<Provisioned['describe']> {
   const details = await managed.describe();

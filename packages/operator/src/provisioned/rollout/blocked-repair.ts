@@ -6,14 +6,14 @@ import { readUnfinished } from '../../state/unfinished.js';
 import type { RepairAdvice } from '../../rollout/managed-cluster.js';
 import { assignCommand } from '../session/admit-session.js';
 import { adviseExpiry } from './expired-certificates.js';
-import type { ClusterSession } from '../session/cluster-session.js';
+import type { MemberSession } from '../session/cluster-session.js';
 
 /**
  * The advice of `status` while an unfinished operation refuses every repair, or null. Expired certificates come first if they may be
  * replaced, because no operation can finish without them. A run has its own advice. `out` are the nodes that are not healthy voters.
  */
 export async function adviseWhileBlocked(
-  session: ClusterSession,
+  session: MemberSession,
   out: readonly string[],
 ): Promise<RepairAdvice | null> {
   const { operations } = assignCommand(session, 'read');

@@ -8,13 +8,13 @@ import {
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { CommandFailed } from '@moult/service';
 import {
-  type ClusterSession,
   clusterId,
   storesOf,
   secretsOf,
   runnerOf,
   type CommandSession,
   type AccountSession,
+  type MemberSession,
 } from '../session/cluster-session.js';
 import { openObservedCluster } from './open-run.js';
 import type { ObservedCluster } from '../engine/open-cluster.js';
@@ -112,7 +112,7 @@ export async function finishUpgrade(session: CommandSession, description: Cluste
 
 /** Prints the members and how to connect. */
 export async function sayCluster(
-  session: ClusterSession,
+  session: MemberSession,
   description: ClusterDescription,
 ): Promise<ClusterSummary> {
   await using opened = await openObservedCluster(session, description);
@@ -123,7 +123,7 @@ export async function sayCluster(
 
 /** Observes every member, and summarises the cluster. */
 export async function describeCluster(
-  session: ClusterSession,
+  session: MemberSession,
   description: ClusterDescription,
   { observationPorts: observer }: Pick<ObservedCluster, 'observationPorts'>,
 ): Promise<ClusterSummary> {
@@ -156,7 +156,7 @@ export async function describeCluster(
 }
 
 /** The warnings about a cluster's secrets. */
-export function readCautions(session: ClusterSession | CommandSession): Promise<readonly string[]> {
+export function readCautions(session: MemberSession | CommandSession): Promise<readonly string[]> {
   const { service } = session.release;
   const isRotating = 'operations' in session && session.operations.request.command === 'rotate';
   const now = session.now().getTime();

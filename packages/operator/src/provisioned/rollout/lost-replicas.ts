@@ -1,5 +1,5 @@
 import type { ClusterLayout, ServiceDefinition } from '@moult/service';
-import { type ClusterSession, secretsOf } from '../session/cluster-session.js';
+import { secretsOf, type AccountSession } from '../session/cluster-session.js';
 
 /** Whether each node of a service holds only a part of the data. Pure. */
 export function isPartitioned({ backup }: Pick<ServiceDefinition, 'backup'>): boolean {
@@ -7,7 +7,7 @@ export function isPartitioned({ backup }: Pick<ServiceDefinition, 'backup'>): bo
 }
 
 /** Adds the node count at creation, without which {@link classifyLoss} assumes a cluster that has never grown. */
-export async function addInitialSize<Stack>(session: ClusterSession, stack: Stack): Promise<Stack> {
+export async function addInitialSize<Stack>(session: AccountSession, stack: Stack): Promise<Stack> {
   const initialSize = await session.release.service.backup?.initialSize?.read(secretsOf(session).nodes);
   return initialSize === undefined ? stack : { ...stack, initialSize };
 }

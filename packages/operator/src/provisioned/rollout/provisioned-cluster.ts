@@ -28,6 +28,8 @@ import {
   secretsOf,
   runnerOf,
   type CommandSession,
+  type MemberSession,
+  type AccountSession,
 } from '../session/cluster-session.js';
 import { chooseSpec, isLockedOut } from '../stack/choose-spec.js';
 import { restoreSecrets } from '../stack/ensure-secrets.js';
@@ -77,6 +79,17 @@ export async function readProvisioned(
   session: ClusterSession,
   options: ProvisionedOptions = {},
 ): Promise<ProvisionedCluster> {
+  return addCommands(session, await readFacts(session), options);
+}
+
+/** Reads a cluster for a command that only observes it. */
+export async function observeProvisioned(
+  session: MemberSession,
+): Promise<Omit<ProvisionedCluster, 'forCommand'>> {
+  return buildCluster(session, await readFacts(session));
+}
+
+async function readFacts(session: AccountSession): Promise<ClusterFacts> {
   const { release, clients } = session;
   requireCapability(release.service, 'provisioning');
   const records = recordsOf(session);
@@ -88,14 +101,20 @@ export async function readProvisioned(
   const stack = state?.description ?? null;
   const instances = found.map(({ id, tags }) => ({ id, release: tagOf(tags, tagKeys.release) }));
   const situation = situationOf({ ...last, state, instances, runnerGone: await isRunnerGone(records, last) });
-  return buildCluster(session, { last, situation, stack }, options);
+  return { last, situation, stack };
 }
 
-function buildCluster(
+function addCommands(
   session: ClusterSession,
   facts: ClusterFacts,
   options: ProvisionedOptions,
 ): ProvisionedCluster {
+  const forCommand = (command: OperationCommand): AdmittedCluster =>
+    addSteps(assignRollout(session, command, options.request), facts, options);
+  return { ...buildCluster(session, facts), forCommand };
+}
+
+function buildCluster(session: MemberSession, facts: ClusterFacts): Omit<ProvisionedCluster, 'forCommand'> {
   const { release, config, hints } = session;
   const { last, situation, stack } = facts;
   const { bucket, key } = stateLocation(session);
@@ -111,7 +130,6 @@ function buildCluster(
       state: `s3://${bucket}/${key}`,
       hints,
     },
-    forCommand: (command) => addSteps(assignRollout(session, command, options.request), facts, options),
     describe: async () => {
       await sayUnencryptedSnapshots(session.folder, session.say);
       return addRejectedLogins(session, stack, await describeCluster(session, stack, situation));
@@ -129,7 +147,7 @@ function addSteps(
   // The stack is kept in a mutable holder, because a rollback first resumes the stopped run, which may apply Terraform to open SSH.
   const known = { stack };
   const cluster: AdmittedCluster = {
-    ...buildCluster(session, facts, options),
+    ...addCommands(session, facts, options),
     ...rolloutSteps(session, known, options),
     scope: session.operations,
     preview: () => previewStack(session, hasInstances(situation) ? stack : null, options.request),
@@ -170,7 +188,7 @@ function assignRollout(
 }
 
 async function describeCluster(
-  session: ClusterSession,
+  session: MemberSession,
   stack: ClusterDescription | null,
   situation: Situation,
 ): ReturnType<ProvisionedCluster['describe']> {

@@ -5,7 +5,12 @@ import type { NextStep } from '@moult/service/internal';
 import { observeCurrentRun } from '../../state/current-run.js';
 import type { Described, RepairAdvice } from '../../rollout/managed-cluster.js';
 import type { ClusterSummary } from './summary.js';
-import { recordsOf, type AccountSession, type ClusterSession } from '../session/cluster-session.js';
+import {
+  recordsOf,
+  type AccountSession,
+  type ClusterSession,
+  type MemberSession,
+} from '../session/cluster-session.js';
 import { findRejectedLogins, type TestedLogin } from './test-logins.js';
 
 /** The uses without which a stopped member does not become healthy again. */
@@ -52,7 +57,7 @@ type Details = Described & { readonly cluster: ClusterSummary | null };
 
 /** Adds the rejected logins to the result of `status`, and to its advice. */
 export async function addRejectedLogins(
-  session: ClusterSession,
+  session: MemberSession,
   stack: ClusterDescription | null,
   details: Details,
 ): Promise<Details> {

@@ -7,12 +7,12 @@ import { chooseImage } from '../session/choose-image.js';
 import {
   readCurrentStackState,
   type AccountSession,
-  type ClusterSession,
+  type MemberSession,
 } from '../session/cluster-session.js';
 import { openObservedCluster } from './open-run.js';
 
 /** The finalizer of a provisioned cluster. Null if its service needs none. */
-export function stackFinalizer(session: ClusterSession, description: ClusterDescription): Finalizer | null {
+export function stackFinalizer(session: MemberSession, description: ClusterDescription): Finalizer | null {
   const { finalization } = session.release.service;
   if (finalization === undefined) return null;
   return {

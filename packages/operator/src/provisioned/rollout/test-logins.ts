@@ -6,7 +6,7 @@ import { nodesOf } from '../engine/release-of.js';
 import { openObservedCluster } from './open-run.js';
 import { assignCommand } from '../session/admit-session.js';
 import { accessContext } from '../session/cluster-secrets.js';
-import { secretsOf, type ClusterSession } from '../session/cluster-session.js';
+import { secretsOf, type MemberSession } from '../session/cluster-session.js';
 import { omitNewNodes } from '../session/resize-state.js';
 
 /** The members' verdict on a stored login. */
@@ -20,7 +20,7 @@ type LoginFilter = (login: StoredLogin) => boolean;
 
 /** Tries the stored logins on every member. Rejects if they cannot be read. */
 export async function testLogins(
-  session: ClusterSession,
+  session: MemberSession,
   stack: ClusterDescription,
   isWanted: LoginFilter = () => true,
 ): Promise<readonly TestedLogin[]> {
@@ -45,7 +45,7 @@ async function testLogin(login: StoredLogin, nodes: readonly string[]): Promise<
 
 /** Finds the logins that were changed outside Moult. Safety rule: a check that cannot be made finds none, so that it blocks no repair. */
 export async function findRejectedLogins(
-  session: ClusterSession,
+  session: MemberSession,
   stack: ClusterDescription,
   isWanted?: LoginFilter,
 ): Promise<readonly TestedLogin[]> {
@@ -61,7 +61,7 @@ export async function findRejectedLogins(
 }
 
 /** Whether Moult itself has yet to give the members the stored logins: in a password rotation, a restore or the first creation. */
-async function isSettingLogins(session: ClusterSession, stack: ClusterDescription): Promise<boolean> {
+async function isSettingLogins(session: MemberSession, stack: ClusterDescription): Promise<boolean> {
   const { operations } = assignCommand(session, 'read');
   const unfinished = await readUnfinished(operations, { kinds: ['passwords', 'restore'] });
   if (unfinished.length > 0) return true;

@@ -40,11 +40,11 @@ export function sayEmptyCluster(session: ClusterSession, unfinished: readonly Op
 }
 
 /** Returns the session of a command, without reading anything. The command is checked when it takes the lease. */
-export function assignCommand(
-  session: ClusterSession,
+export function assignCommand<Session extends AccountSession>(
+  session: Session,
   command: OperationCommand,
   facts: CommandFacts = {},
-): CommandSession {
+): Pick<CommandSession, 'operations'> & Session {
   const { name, previous, service } = session.release;
   const hasOwnPasswordRecord = service.provisioning?.passwords === undefined;
   // It is read once, so that a repair is not refused because of the instances that it has launched itself.

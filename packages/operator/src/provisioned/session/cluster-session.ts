@@ -158,7 +158,7 @@ export function storesOf(session: AccountSession): ClusterStores {
 }
 
 /** Extracts the `Runner` from a session: the process's identity, output and options for executing a run. */
-export function runnerOf(session: ClusterSession): Runner {
+export function runnerOf(session: MemberSession & Partial<ClusterSession>): Runner {
   const { holder, say, hints, interrupts, now, writes, report = 'off', onEvent, frontend } = session;
   const writeProbe = writes === 'tried' ? 'on' : 'off';
   const { roleNames } = session.release.service;

@@ -81,22 +81,22 @@ test.each([
   const hints = commandHints('infra-v2', 'upgrade', 'bin', said);
   expect(hints.by('infra-v1', 'create').text).toBe(create);
   expect(hints.within('prod').by('infra-v1', 'create').text).toBe(create);
-  expect(hints.build?.({ name: 'consul', version: 'v1' })?.text).toBe(build);
+  expect(hints.build?.({ name: 'consul', version: 'v1' }).text).toBe(build);
 });
 
 test('the build hint is an Nx target in a checkout, and otherwise the package with its definition', () => {
   const image = { name: 'consul', version: 'v2' };
-  expect(commandHints('infra-v2', 'create', 'nx').build?.(image)?.text).toBe(
+  expect(commandHints('infra-v2', 'create', 'nx').build?.(image).text).toBe(
     'npx nx run consul-image-v2:build',
   );
   const said = { variables: {}, flags: { '--region': 'eu-west-1' }, args: [], scope: '@moult/' };
-  expect(commandHints('infra-v2', 'create', 'bin', said).build?.(image)?.text).toBe(
+  expect(commandHints('infra-v2', 'create', 'bin', said).build?.(image).text).toBe(
     'AWS_REGION=eu-west-1 npx @moult/moult image build consul/v2',
   );
-  expect(commandHints('infra-v2', 'create', 'nx').build?.(image, '1.12.9')?.text).toBe(
+  expect(commandHints('infra-v2', 'create', 'nx').build?.(image, '1.12.9').text).toBe(
     'npx nx run consul-image-v2:build -- --service-version 1.12.9',
   );
-  expect(commandHints('infra-v2', 'create', 'bin', said).build?.(image, '1.12.9')?.text).toMatch(
+  expect(commandHints('infra-v2', 'create', 'bin', said).build?.(image, '1.12.9').text).toMatch(
     / image build consul\/v2 --service-version 1\.12\.9$/,
   );
 });

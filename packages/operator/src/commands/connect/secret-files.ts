@@ -17,7 +17,8 @@ export async function writeSecretFiles(
   textsIn: (folder: string) => Readonly<Record<string, string>>,
 ): Promise<SecretFiles> {
   // mkdtemp(3) creates the folder with mode 0700, so only its owner can open it.
-  const { path: folder, remove } = mkdtempDisposableSync(join(tmpdir(), 'moult-connect-'));
+  const created = mkdtempDisposableSync(join(tmpdir(), 'moult-connect-'));
+  const [folder, remove] = [created.path, (): void => created.remove()];
   await using cleanUp = new AsyncDisposableStack();
   process.once('exit', remove);
   cleanUp.defer(() => void process.off('exit', remove));

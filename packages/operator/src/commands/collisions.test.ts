@@ -123,16 +123,20 @@ async function recordMixedRestore({ account: { session, store } }: SimulatedOper
   });
 }
 
-test('an apply does not finish a resize to another size that begins during its prompt', async () => {
-  const operator = new SimulatedOperator(5, 7);
-  operator.edit({ nodes: 7 });
-  operator.onPrompt = () => {
-    operator.edit({ nodes: 3 });
-    return runUntil(operator, 'apply', 'remove-member');
-  };
-  expect(await operator.run('apply')).toMatchObject({ exitCode: 4, reasons: ['resize-unfinished'] });
-  expect(operator.terraform.stack.nodes).toHaveLength(5);
-});
+// With a backup, the command is admitted again before that. Without one, only its run is.
+test.each(['apply', 'apply --no-backup'])(
+  '%s does not finish a resize to another size that begins during its prompt',
+  async (line) => {
+    const operator = new SimulatedOperator(5, 7);
+    operator.edit({ nodes: 7 });
+    operator.onPrompt = () => {
+      operator.edit({ nodes: 3 });
+      return runUntil(operator, 'apply', 'remove-member');
+    };
+    expect(await operator.run(line)).toMatchObject({ exitCode: 4, reasons: ['resize-unfinished'] });
+    expect(operator.terraform.stack.nodes).toHaveLength(5);
+  },
+);
 
 test.each([false, true])(
   'an edited definition does not finish a repair that begins during its prompt (after a repair: %s)',

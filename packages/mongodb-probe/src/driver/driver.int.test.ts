@@ -34,11 +34,13 @@ describe('the driver conforms, with three members of 8.0:', () => {
         ways.misroute(node, to);
         return Promise.resolve();
       },
-      // Makes a member lag by `entries` log positions of 50 ms each, by configuring a replication delay. The shared driver tests accept
-      // half the requested lag.
+      // Makes a member lag by `entries` log positions of 50 ms each, by stopping it from applying the oplog. A configured delay would
+      // not count as lag. The shared driver tests accept half the requested lag.
       holdBack: async (node, entries) => {
-        const secondaryDelaySecs = entries === 0 ? 0 : 3_600;
-        await set.reconfigure(node, { secondaryDelaySecs, priority: entries === 0 ? 1 : 0 });
+        await set.run(node, {
+          configureFailPoint: 'rsSyncApplyStop',
+          mode: entries === 0 ? 'off' : 'alwaysOn',
+        });
         if (entries === 0) {
           await set.settled();
           return;

@@ -17,7 +17,7 @@ export { childEnvironment } from './account/child-environment.js';
 export { type Interrupts, neverInterrupted } from './messages/interrupts.js';
 export { readTextFile } from './account/read-text-file.js';
 export { findingLines } from './adopted/survey/finding.js';
-export { runAdmitted as manageAccess } from './commands/access/run.js';
+export { runProvisioned as manageAccess } from './commands/access/run.js';
 export { admitSession } from './provisioned/session/admit-session.js';
 export { listClusterResources, resourceLines } from './commands/destroy/cluster-resources.js';
 export { runInAccount as preflight } from './commands/preflight/run.js';

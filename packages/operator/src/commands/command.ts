@@ -67,9 +67,7 @@ export interface Implementation<Request, Result> {
   ) => Promise<Result> | undefined;
   /** Replaces `runProvisioned` in a command that needs no existing cluster. */
   readonly runInAccount?: (options: SessionOptions, request: Request) => Promise<Result>;
-  /** Replaces `runProvisioned` in a command that declares its `admission`. */
-  readonly runAdmitted?: (cluster: OpenProvisioned<CommandSession>, request: Request) => Promise<Result>;
-  readonly runProvisioned?: (cluster: OpenProvisioned, request: Request) => Promise<Result>;
+  readonly runProvisioned?: (cluster: OpenProvisioned<CommandSession>, request: Request) => Promise<Result>;
   readonly runAdopted?: (cluster: OpenAdopted, request: Request) => Promise<Result>;
 }
 

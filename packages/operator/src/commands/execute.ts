@@ -143,7 +143,7 @@ function openAndRun<Request extends RunOptions, Result>(
  * @throws {CommandFailed} (4) if an unfinished operation refuses its row.
  */
 export async function admitAndRun<Request, Result>(
-  { name, admission, runAdmitted, runAdopted, runProvisioned }: LoadedCommand<Request, Result>,
+  { name, admission, runAdopted, runProvisioned }: LoadedCommand<Request, Result>,
   cluster: OpenAdopted | OpenProvisioned,
   request: Request,
 ): Promise<Result> {
@@ -152,10 +152,9 @@ export async function admitAndRun<Request, Result>(
     if (admission !== undefined) await admitAdopted(cluster, admission(request, { isThrowaway: false }));
     return runAdopted(cluster, request);
   }
-  if (runProvisioned !== undefined) return runProvisioned(cluster, request);
-  if (admission === undefined || runAdmitted === undefined) throw new Error(`${name} is not implemented.`);
-  const row = admission(request, { isThrowaway: cluster.session.lifetime.kind === 'throwaway' });
-  return runAdmitted({ ...cluster, session: await admitSession(cluster.session, row) }, request);
+  if (runProvisioned === undefined) throw new Error(`${name} is not implemented.`);
+  const row = admission?.(request, { isThrowaway: cluster.session.lifetime.kind === 'throwaway' }) ?? 'read';
+  return runProvisioned({ ...cluster, session: await admitSession(cluster.session, row) }, request);
 }
 
 function createAdoptedRefusal(command: Declaration, { definition, name }: LocatedAdopted): CommandFailed {

@@ -55,7 +55,7 @@ export function checkRequest(request: CommandRequest): AccessRequest {
 }
 
 /** Issues, lists and revokes application access, or enables authentication. */
-export async function runAdmitted(
+export async function runProvisioned(
   { session, confirm }: Pick<OpenProvisioned<CommandSession>, 'confirm' | 'session'>,
   parsed: CommandRequest,
 ): Promise<AccessResult> {

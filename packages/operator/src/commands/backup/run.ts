@@ -36,7 +36,7 @@ export function checkRequest({ what = [], keepDays = defaultKeepDays }: CommandR
 }
 
 /** Takes a backup, lists the backups, or deletes one. */
-export async function runAdmitted(
+export async function runProvisioned(
   { session, confirm }: OpenProvisioned<CommandSession>,
   request: CommandRequest,
 ): Promise<BackupResult> {

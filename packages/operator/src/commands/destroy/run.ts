@@ -58,7 +58,7 @@ import type { OpenProvisioned } from '../command.js';
  * Destroys a cluster under its lease: instances first, then Terraform's resources. Data is kept unless the command was admitted to delete it. All checks run before the
  * first instance is terminated.
  */
-export async function runAdmitted({
+export async function runProvisioned({
   session,
   confirm,
 }: Pick<OpenProvisioned<CommandSession>, 'confirm' | 'session'>): Promise<void> {

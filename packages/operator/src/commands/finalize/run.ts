@@ -12,7 +12,7 @@ import { openRecordedSsh } from '../../locate/recorded-sessions.js';
 import type { CommandSession } from '../../provisioned/session/cluster-session.js';
 
 /** Takes a backup, and finalizes the last upgrade. */
-export async function runAdmitted(
+export async function runProvisioned(
   { definition, session, confirm }: OpenProvisioned<CommandSession>,
   { backup: requested }: FinalizeOptions,
 ): Promise<void> {

@@ -9,7 +9,7 @@ import { type SessionOptions, openSession } from '../../provisioned/session/open
 import { CommandFailed } from '@moult/service';
 import { neverInterrupted } from '../../messages/interrupts.js';
 import { pollForLastAnswer } from '../../account/last-answer.js';
-import { runAdmitted as destroy } from '../destroy/run.js';
+import { runProvisioned as destroy } from '../destroy/run.js';
 import { resourceLines, listClusterResources } from '../destroy/cluster-resources.js';
 import { removeEnvironment } from '../destroy/remove-environment.js';
 import { requireProvisioning } from '../../provisioned/release/desired-deployment.js';

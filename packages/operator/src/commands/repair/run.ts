@@ -8,7 +8,7 @@ import { create } from '../../provisioned/rollout/create.js';
 import type { OpenProvisioned } from '../command.js';
 
 /** Replaces failed nodes, using the definition that the environment runs. Edits in `moult.config.ts` are ignored. */
-export async function runAdmitted({
+export async function runProvisioned({
   session,
 }: Pick<OpenProvisioned<CommandSession>, 'session'>): Promise<void> {
   const record = await requireRecord(session);

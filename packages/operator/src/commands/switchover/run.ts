@@ -14,7 +14,7 @@ import { type CommandSession, runnerOf } from '../../provisioned/session/cluster
 import { readRunningStack } from '../../backup/cluster-state.js';
 
 /** Moves the leader of a cluster that Moult created. */
-export async function runAdmitted(
+export async function runProvisioned(
   { session, confirm }: OpenProvisioned<CommandSession>,
   { node }: CommandRequest,
 ): Promise<LeaderChange> {

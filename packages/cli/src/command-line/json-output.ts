@@ -1,10 +1,13 @@
 import { spelledOut } from '@moult/image-builder/internal';
-import { mergeResult, findLastMessage, mergeOutcome, noOutcome } from '@moult/operator/internal/output';
+import { mergeResult, mergeOutcome, noOutcome } from '@moult/operator/internal/output';
 import type { ClusterEvent } from '@moult/operator/internal/api';
 import type { RunEvent } from '@moult/rolling-upgrade/internal';
 import { type CommandResult, type EventBody, outputVersion } from './command-events.js';
 import type { OutputFormat } from './output-options.js';
 import { recordOutput, printJson } from '../output/say.js';
+
+/** Matches printed lines that must not become the message of a result: details, hints and report paths. */
+const secondary = /^(\s|$|(reason|next|also|report): |to resume, )/;
 
 /** Collects the output of a running command for `--json` or `--events`. */
 export interface JsonOutput {
@@ -35,7 +38,8 @@ export function startJsonOutput(command: string, format: OutputFormat): JsonOutp
     },
     finish: (exitCode) => {
       recording[Symbol.dispose]();
-      const message = (exitCode === 0 ? null : outcome.message) ?? findLastMessage(lines);
+      const lastLine = lines.findLast((line) => !secondary.test(line)) ?? null;
+      const message = (exitCode === 0 ? null : outcome.message) ?? lastLine;
       const result = { command, exitCode, ...outcome, message, next: outcome.next?.text ?? null, data };
       if (format === 'events') emit({ type: 'result', ...result });
       else if (format === 'result' || (exitCode !== 0 && !hasOwnDocument))

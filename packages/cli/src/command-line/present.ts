@@ -1,6 +1,10 @@
-import type { Finding } from '@moult/operator/internal';
+import { spelledOut, terminalLine } from '@moult/image-builder/internal';
+import type { Finding, LaterEvent } from '@moult/operator/internal';
 import type { PlanWithBasis, StatusResult } from '@moult/operator/internal/cluster';
+import type { Entry } from '@moult/rolling-upgrade/internal';
 import type { ParsedCommand } from './cluster-commands.js';
+import { isBackupList } from './describe-result.js';
+import { entryLine, laterEventLine } from './journal-lines.js';
 import { printLogLine, withProcessStreams } from './node-streams.js';
 import { printJson, printText, recordResult } from '../output/say.js';
 import { runInside } from '../output/run-inside.js';
@@ -19,6 +23,10 @@ const presenters: Readonly<Record<string, Presenter>> = {
     const result = await run({ delivery: isJson ? 'result' : 'folder' });
     if (isJson && result !== undefined) printJson(result);
   },
+  backup: async (run, parsed) => {
+    const result = await run();
+    show(parsed, isBackupList(result) ? result.backups : result);
+  },
   connect: (run, { operands, options }) => {
     const words = operands['command'] as readonly string[];
     return run({
@@ -27,7 +35,15 @@ const presenters: Readonly<Record<string, Presenter>> = {
       print: (line: string) => process.stdout.write(`${line}\n`),
     });
   },
-  journal: (run) => run({ print: (line: string) => printText(`${line}\n`) }),
+  journal: (run, { options }) => {
+    // The events after the run are omitted, because every line of `--json` must be a journal entry.
+    if (options['json'] === true)
+      return run({ onEntry: (entry: Entry) => printText(`${spelledOut(JSON.stringify(entry))}\n`) });
+    return run({
+      onEntry: (entry: Entry) => printText(`${terminalLine(entryLine(entry))}\n`),
+      onLaterEvent: (event: LaterEvent) => printText(`${terminalLine(laterEventLine(event))}\n`),
+    });
+  },
   logs: (run) => run({ onLine: printLogLine }),
   plan: async (run, parsed) => {
     const { document, hasChanges } = (await run()) as PlanWithBasis;

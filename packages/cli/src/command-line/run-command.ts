@@ -24,6 +24,7 @@ import { findProjectFolder } from '@moult/operator/internal/flags';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import type { MoultInvocation, ParsedCommand } from './cluster-commands.js';
+import { describeResult } from './describe-result.js';
 import { sayError } from './error-report.js';
 import { present } from './present.js';
 import { withProjectDescriptions } from './services.js';
@@ -103,6 +104,7 @@ async function runCommand(parsed: ParsedCommand, locate: Caller['locate']): Prom
   const caller: Caller = {
     locate,
     openFrontend: processFrontend,
+    describeResult,
     confirm: (question, { next, signal }) =>
       confirmOnTerminal(question, { yes: options['yes'] === true, next, prompt: openPrompt(signal) }),
   };

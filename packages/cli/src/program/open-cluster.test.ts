@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { createServer, type IncomingMessage } from 'node:http';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -27,10 +27,10 @@ async function defineIn(definition: object): Promise<string> {
 
 /** Starts an STS endpoint whose account id is the caller's access key, and returns the variables of a caller. */
 async function startSts(
-  onRequest: (request: IncomingMessage) => void,
+  onRequest: (request: IncomingMessage, response: ServerResponse) => void,
 ): Promise<(account: string) => Record<string, string>> {
   const server = createServer((request, response) => {
-    onRequest(request);
+    onRequest(request, response);
     const account = /Credential=(\d+)/.exec(request.headers.authorization ?? '')?.[1] ?? '';
     const identity = `<Account>${account}</Account><Arn>arn:aws:iam::${account}:root</Arn><UserId>a</UserId>`;
     response.end(
@@ -170,4 +170,16 @@ test('each command reads the default variables again', async () => {
   await using cluster = await openDefinedCluster(options, () => defaults);
   defaults = { MOULT_STATE_BUCKET: 'found-later' };
   expect(JSON.stringify(await cluster.policy({ part: 1 }))).toContain('found-later');
+});
+
+test('io.onMessage receives the lines that the command line prints for a result', async () => {
+  const lines: string[] = [];
+  await using cluster = await openDefinedCluster({
+    folder: await defineIn({}),
+    environment: 'prod',
+    variables: (await startSts((_, response) => (response.statusCode = 403)))('111111111111'),
+    io: { onMessage: (line) => lines.push(line) },
+  });
+  expect(await cluster.preflight()).toMatchObject([{ subject: 'credentials', state: 'refused' }]);
+  expect(lines).toContainEqual(expect.stringMatching(/^✗ credentials: /));
 });

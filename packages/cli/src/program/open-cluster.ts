@@ -12,6 +12,7 @@ import {
 } from '@moult/operator/internal/cluster';
 import { toFailure } from '@moult/operator/internal/output';
 import { CommandFailed } from '@moult/service';
+import { describeResult } from '../command-line/describe-result.js';
 import { eventBody } from '../command-line/json-output.js';
 import { listServices } from '../command-line/services.js';
 
@@ -47,6 +48,7 @@ export async function openDefinedCluster(
       return locateInProject(invocation, await select(command.scope ?? 'access', name), environment, command);
     },
     openFrontend: (stop, fail) => createFrontend(folder, io, stop, fail),
+    describeResult,
     confirm: (question, prompt) => confirm(io, question, prompt.signal),
   });
   const onAborted = (): void => void close();

@@ -35,9 +35,9 @@ test("a backup flushes the leader's volume, and is verified on a follower", asyn
 test("the backup before an upgrade names the leader's image and release, not those that Terraform has applied", async () => {
   const account = new BackupAccount();
   await backUpBeforeChange(account.session, { ...description, release: 'next', imageId: 'ami-next' });
-  expect(await runBackup(account, ['list'])).toMatchObject([
-    { release: 'infra-v1', imageId: description.imageId },
-  ]);
+  expect(await runBackup(account, ['list'])).toMatchObject({
+    backups: [{ release: 'infra-v1', imageId: description.imageId }],
+  });
 });
 
 test.each<[string, (account: BackupAccount) => unknown, string]>([

@@ -3,6 +3,7 @@ import type { BackupSupport } from '@moult/service';
 import { expect, test, vi } from 'vitest';
 import { readMonitoring } from '../commands/status/monitoring.js';
 import { BackupAccount } from '../testing/backup-account.js';
+import { runBackup } from '../testing/backup-commands.js';
 import { SimulatedOperator } from '../testing/simulated-operator.js';
 import { description } from '../testing/test-session.js';
 import { backUpBeforeChange } from './backup.js';
@@ -32,7 +33,7 @@ test('commands warn of a backup that the new version cannot open, until there is
     reasons: ['backup-incompatible'],
     next: 'backup list',
   });
-  expect(await operator.run('backup list')).toMatchObject(warned);
+  expect(await runBackup(operator.account, ['list'])).toMatchObject({ unrestorable: [id] });
 
   await operator.run('backup');
   expect((await operator.run('status')).said).not.toContain('cannot be restored');

@@ -88,20 +88,15 @@ export async function warnOfOutdatedBackup(
   );
 }
 
-/** Names the backups and copies that the cluster cannot load. Prints nothing if all fit. */
-export async function sayUnrestorable(
+/** The IDs of the backups and copies that the cluster cannot load. Empty if that cannot be checked. */
+export async function listUnrestorable(
   session: AccountSession,
   all: readonly Omit<Restorable, 'read'>[],
-): Promise<void> {
-  const { release, say, hints } = session;
+): Promise<readonly string[]> {
   const target = await readTarget(session).catch((error: unknown) => sayUnchecked(session, error));
-  if (target === null) return;
-  const fitting = all.filter((one) => findIncompatibility(release, one, target) === null);
-  const others = all.filter((one) => !fitting.includes(one)).map(({ manifest }) => manifest.id);
-  if (others.length === 0) return;
-  say(`warning: these cannot be restored to this cluster: ${others.join(', ')}`);
-  const elsewhere = hints.within('OTHER').other('restore', `ID --from ${session.config.environment}`);
-  say(`To use one, define another environment as this one was at the time: ${elsewhere.text}`);
+  if (target === null) return [];
+  const unrestorable = all.filter((one) => findIncompatibility(session.release, one, target) !== null);
+  return unrestorable.map(({ manifest }) => manifest.id);
 }
 
 /** A warning must not make a command fail. */

@@ -3,6 +3,7 @@ import { accessCommand } from './access/index.js';
 import type { Cluster, CommandOptions } from './api.js';
 import { applyCommand } from './apply/index.js';
 import { backupCommand } from './backup/index.js';
+import type { BackupList } from './backup/run.js';
 import { buildCommand } from './build/index.js';
 import type { Command } from './command.js';
 import { connectCommand } from './connect/index.js';
@@ -150,7 +151,7 @@ function createDataMethods(run: Run) {
       run(accessCommand, { ...options, what: ['enable'] }).then(selectNothing),
     backup: async (options = {}) => (await run(backupCommand, options)).result as ClusterBackup,
     listBackups: async (options) =>
-      (await run(backupCommand, { ...options, what: ['list'] })).result as readonly ClusterBackup[],
+      ((await run(backupCommand, { ...options, what: ['list'] })).result as BackupList).backups,
     deleteBackup: (id, options) =>
       run(backupCommand, { ...options, what: ['delete', id] }).then(selectNothing),
     restore: (id, options) => run(restoreCommand, { ...options, id }).then(selectResult),

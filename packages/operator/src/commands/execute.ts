@@ -11,7 +11,7 @@ import {
 } from '../messages/command-output.js';
 import type { Frontend } from '../messages/frontend.js';
 import type { Interrupts } from '../messages/interrupts.js';
-import { CommandStopped, reportOutcome, stopCodes } from '../messages/outcome.js';
+import { CommandStopped, type Outcome, reportOutcome, stopCodes } from '../messages/outcome.js';
 import { ClusterError } from './api.js';
 import {
   type Command,
@@ -38,6 +38,8 @@ export interface Caller {
     question: string,
     prompt: { readonly next: string; readonly signal: AbortSignal },
   ) => Promise<boolean>;
+  /** Renders a command's result as text, which follows its progress. Omit if only the value is used. */
+  readonly describeResult?: (command: string, result: unknown, hints: LocatedCluster['hints']) => Outcome;
 }
 
 type LoadedCommand<Request, Result> = Command<Request, Result> & Implementation<Request, Result>;
@@ -82,6 +84,8 @@ export async function execute<Request extends object, Result>(
       ...caller,
       frontend,
     });
+    const text = caller.describeResult?.(command.name, result, located.hints);
+    if (text !== undefined) reportOutcome({ say: frontend.say, frontend }, text);
     failed.signal.throwIfAborted();
     return { result, changes: output.changes, next: findStep(output.outcome.next) };
   } catch (error) {

@@ -12,9 +12,6 @@ export interface OutputSummary {
 /** The fields of a command's result. */
 export type ResultFields = Readonly<Record<string, unknown>>;
 
-/** Matches printed lines that must not become the message of a result: details, hints and report paths. */
-const secondary = /^(\s|$|(reason|next|also|report): |to resume, )/;
-
 /** The summary of a command that has reported no outcome. */
 export const noOutcome: OutputSummary = { reasons: [], message: null, next: null };
 
@@ -25,11 +22,6 @@ export function mergeOutcome(before: OutputSummary, later: OutputSummary): Outpu
     message: later.message ?? before.message,
     next: later.next ?? before.next,
   };
-}
-
-/** The last progress line that can stand alone. It is the message of a command that has succeeded. Pure. */
-export function findLastMessage(lines: readonly string[]): string | null {
-  return lines.findLast((line) => !secondary.test(line)) ?? null;
 }
 
 /** Merges more fields into a result, and concatenates lists. An array, such as the output of `backup list`, is stored in `items`. Pure. */

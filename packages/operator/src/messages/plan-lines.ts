@@ -1,6 +1,7 @@
 import { terminalLine } from '@moult/image-builder/internal';
 import { printPlan } from '@moult/rolling-upgrade';
 import {
+  type Deadlines,
   hasLeader,
   isDescribed,
   isUnproved,
@@ -195,4 +196,11 @@ function gateLines(plan: Plan): readonly string[] {
     `before it counts as back: ${describeReturnGates(plan)}`,
     `bake time: ${spanText(bakeMs)} (canary: ${spanText(canaryBakeMs)}), with ${String(passes)} consecutive health checks about ${spanText(pollMs)} apart; the run halts if a node is not healthy within ${spanText(deadlinesMs.prove)}`,
   ];
+}
+
+/** Formats deadlines as `prove 30 min, launch 20 min`. */
+export function describeDeadlines(deadlinesMs: Deadlines): string {
+  return Object.entries(deadlinesMs)
+    .map(([step, ms]) => `${step} ${spanText(ms)}`)
+    .join(', ');
 }

@@ -14,7 +14,7 @@ import {
 import { CommandFailed } from '@moult/service';
 import { runnerClock } from '../account/runner-clock.js';
 import { journalOf, runToResume } from '../state/current-run.js';
-import { describeDeadlines } from './journal.js';
+import { describeDeadlines } from '../messages/plan-lines.js';
 import type { Deployment, ManagedCluster, Runner, AdmittedCluster } from './managed-cluster.js';
 import { decideAction } from './admit-action.js';
 import { resumeRun } from './run-rollout.js';

@@ -1,7 +1,7 @@
-import type { BackupManifest } from '@moult/aws/internal';
 import { BackupAccount } from './backup-account.js';
 import { runCommand } from './run-commands.js';
 import { backupCommand } from '../commands/backup/index.js';
+import type { BackupList } from '../commands/backup/run.js';
 
 /** Runs the command `backup` with these operands, and returns its result. */
 export function runBackup(
@@ -14,7 +14,7 @@ export function runBackup(
 
 /** The IDs that `backup list` prints. */
 export async function listIds(account: Pick<BackupAccount, 'session'>): Promise<readonly string[]> {
-  return ((await runBackup(account, ['list'])) as BackupManifest[]).map(({ id }) => id);
+  return ((await runBackup(account, ['list'])) as BackupList).backups.map(({ id }) => id);
 }
 
 /** Creates an account with one backup, and no recorded steps. */

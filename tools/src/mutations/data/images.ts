@@ -111,7 +111,7 @@ export const imageInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'status reports older images',
-        file: 'packages/operator/src/commands/status/status-warnings.ts',
+        file: 'packages/operator/src/commands/status/run.ts',
         find: 'of warnings)',
         put: 'of [])',
         test: [`${protections}.test.ts`, 'status prints the warning'],

@@ -19,7 +19,6 @@ function target(
 const limit = target('commands/status/monitoring', 'commands/status/monitoring');
 const archive = target('commands/status/monitoring', 'commands/status/archive-status');
 const status = target('commands/status/run', 'commands/status/monitoring');
-const releaseStatus = target('commands/status/run', 'commands/status/monitoring');
 const [creationFile, upgradeFile] = ['provisioned/stack/refuse-unsafe-creation', 'rollout/damaging-version'];
 const creation = target(creationFile, creationFile);
 const stack = target('provisioned/rollout/apply-stack', creationFile);
@@ -40,7 +39,7 @@ export const productionInvariants: readonly DataInvariant[] = [
     ],
     callSites: [
       status('status applies the limit', 'chooseBackupLimit(definition)', 'undefined', 'first backup'),
-      releaseStatus("a release's status applies it", 'limit === undefined', 'true', 'ready-made release'),
+      limit("a release's status applies it", 'limit === undefined', 'true', 'ready-made release'),
     ],
   },
   {

@@ -23,7 +23,6 @@ import {
   type CommandSession,
   type AccountSession,
 } from '../../provisioned/session/cluster-session.js';
-import { columnLines } from '../../messages/column-lines.js';
 import { cautionLine } from '../../messages/plan-lines.js';
 import { openObservedCluster } from '../../provisioned/rollout/open-run.js';
 import { accessContext, openAllowedOperatorSecrets } from '../../provisioned/session/cluster-secrets.js';
@@ -61,7 +60,7 @@ export async function runProvisioned(
 ): Promise<AccessResult> {
   const request = checkRequest(parsed);
   const given = requireCapability(session.release.service, 'access');
-  if (request.does === 'list') return list(session, given);
+  if (request.does === 'list') return given.list(secretsOf(session).operators);
   if (request.does === 'issue' && request.wanted.policy !== undefined && given.takesPolicy !== true)
     throw CommandFailed.of(
       'not-supported',
@@ -134,16 +133,6 @@ function sayClosed({ release, say, hints }: AccountSession, description: Cluster
       ? `change clients in moult.config.ts, then run ${hints.other('apply').text}`
       : hints.other('create', '--clients group').text;
   say(`No application can connect yet, because port ${String(port)} is closed. Open it: ${open}`);
-}
-
-async function list(session: AccountSession, given: ApplicationAccess): Promise<AccessResult> {
-  const grants = await given.list(secretsOf(session).operators);
-  if (grants.length === 0) session.say('no credentials have been issued to applications');
-  else {
-    const rows = grants.map(({ name, may, ends }) => [name, ends?.slice(0, 10) ?? '-', may]);
-    for (const line of columnLines([['application', 'expires', 'permissions'], ...rows])) session.say(line);
-  }
-  return grants;
 }
 
 async function end({ session, given, place }: At, name: string): Promise<void> {

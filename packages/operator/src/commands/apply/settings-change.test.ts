@@ -6,7 +6,8 @@ import * as hooks from '../../rollout/checks/hook.js';
 import type { CheckOptions } from '../../account/settings/define-cluster.js';
 import { readSettingsChange, recordSettingsEvent } from '../../state/settings-record.js';
 import { recordsOf } from '../../provisioned/session/cluster-session.js';
-import { printJournal } from '../../rollout/journal.js';
+import { journalCommand, type LaterEvent } from '../journal/index.js';
+import { runCommand } from '../../testing/run-commands.js';
 import { SimulatedOperator } from '../../testing/simulated-operator.js';
 import { createUpgradedCluster, runUntil } from '../../testing/unfinished-operations.js';
 
@@ -117,10 +118,12 @@ test('hooks run around every restart, and the journal shows them', async () => {
     ]),
     'run-end',
   ]);
-  const [lines, { session }] = [new Array<string>(), operator.account];
-  await printJournal(session, recordsOf(session), { print: (line) => lines.push(line) });
-  expect(lines).toContainEqual(expect.stringMatching(/step +kv-2 settings +restarting kv-2/));
-  expect(lines.at(-1)).toMatch(/finished +cluster settings +done/);
+  const events: LaterEvent[] = [];
+  await runCommand(journalCommand, operator.account.session, { onLaterEvent: (one) => events.push(one) });
+  expect(events).toContainEqual(
+    expect.objectContaining({ kind: 'step', subject: 'kv-2 settings', says: 'restarting kv-2' }),
+  );
+  expect(events.at(-1)).toMatchObject({ kind: 'finished', subject: 'cluster settings', says: 'done' });
 });
 
 test('the window is checked again after a hook that has outlasted it', async () => {

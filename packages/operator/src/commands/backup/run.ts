@@ -12,19 +12,26 @@ import {
 } from '../../provisioned/session/cluster-session.js';
 import { backupsOf, findBackup, deleteBackups } from '../../backup/stored-backups.js';
 import { upgradeCopies } from '../../backup/upgrade-copies.js';
-import { sayUnrestorable } from '../../backup/restorable-backups.js';
-import { columnLines } from '../../messages/column-lines.js';
+import { listUnrestorable } from '../../backup/restorable-backups.js';
 import type { Confirm } from '../../rollout/confirm-write-loss.js';
 import { createDecline } from '../../messages/outcome.js';
 import { withBackupLease } from '../../backup/backup-leases.js';
 import { withClusterLease } from '../../provisioned/stack/with-cluster-lease.js';
 import type { OpenProvisioned } from '../command.js';
 
-/** A backup as `backup list` shows it. `copy` marks the snapshot that a run has taken. */
-type ListedBackup = BackupManifest & { readonly copy?: true };
+/** The result of `backup list`. */
+export interface BackupList {
+  /** The cluster, as `ENVIRONMENT/NAME`. */
+  readonly label: string;
+  readonly environment: string;
+  /** `copy` marks the snapshot that a run has taken. */
+  readonly backups: readonly (BackupManifest & { readonly copy?: true })[];
+  /** The IDs of the backups that the cluster cannot load. */
+  readonly unrestorable: readonly string[];
+}
 
 /** The new backup, the list of backups, or nothing after a deletion. */
-export type BackupResult = BackupManifest | readonly ListedBackup[] | undefined;
+export type BackupResult = BackupList | BackupManifest | undefined;
 
 /** Refuses an unknown verb, and an invalid number of days. Pure. */
 export function checkRequest({ what = [], keepDays = defaultKeepDays }: CommandRequest): void {
@@ -68,28 +75,17 @@ export async function runProvisioned(
   return manifest;
 }
 
-async function list(session: AccountSession): Promise<readonly ListedBackup[]> {
+async function list(session: AccountSession): Promise<BackupList> {
+  const { environment } = session.config;
   const { complete } = await backupsOf(session).list();
-  const ofRuns = await upgradeCopies(session, session.config.environment);
-  const copies = ofRuns.map(({ manifest }) => manifest);
-  if (complete.length === 0) session.say(`${clusterLabel(session.config)} has no backup`);
-  for (const line of [...table('backup (UTC)', complete), ...table('copy of a run (UTC)', copies)])
-    session.say(line);
-  await sayUnrestorable(session, [...complete.map((manifest) => ({ manifest })), ...ofRuns]);
-  return [...complete, ...copies.map((one) => ({ ...one, copy: true as const }))];
-}
-
-function table(title: string, backups: readonly BackupManifest[]): readonly string[] {
-  const rows = backups.map(({ id, serviceVersion, imageId, data, volumes, expires }) => [
-    id,
-    serviceVersion,
-    imageId,
-    data.kind === 'snapshot'
-      ? `${(data.bytes / 1024 ** 2).toFixed(1)} MiB`
-      : `${volumes === undefined ? data.snapshot : `${String(Object.keys(volumes).length)} snapshots`} (${String(data.sizeGiB)} GiB)`,
-    expires.slice(0, 10),
-  ]);
-  return rows.length === 0 ? [] : columnLines([[title, 'version', 'image', 'data', 'expires'], ...rows]);
+  const ofRuns = await upgradeCopies(session, environment);
+  const all = [...complete.map((manifest) => ({ manifest })), ...ofRuns];
+  return {
+    label: clusterLabel(session.config),
+    environment,
+    backups: [...complete, ...ofRuns.map(({ manifest }) => ({ ...manifest, copy: true as const }))],
+    unrestorable: await listUnrestorable(session, all),
+  };
 }
 
 async function remove(session: CommandSession, id: string, confirm: Confirm): Promise<void> {

@@ -1,9 +1,23 @@
+import type { SettingsEntry } from '@moult/aws/internal';
 import type { Entry } from '@moult/rolling-upgrade/internal';
-import type { JournalOptions } from '../../rollout/journal.js';
 import type { Command } from '../command.js';
 
+/** An event of a finalization, or of a change of cluster settings. */
+export interface LaterEvent extends Pick<SettingsEntry, 'at' | 'by' | 'run' | 'says'> {
+  readonly kind: string;
+  readonly subject: string;
+}
+
 /** The request of `journal`. */
-export type CommandRequest = Omit<JournalOptions, 'print'> & Partial<Pick<JournalOptions, 'print'>>;
+export interface CommandRequest {
+  /** The name of the run. Default: the current or last run. */
+  readonly run?: string | undefined;
+  readonly follow?: boolean | undefined;
+  /** Receives each entry as soon as it has been read. */
+  readonly onEntry?: (entry: Entry) => void;
+  /** Receives the events that followed the run. Without it, they are not read. */
+  readonly onLaterEvent?: (event: LaterEvent) => void;
+}
 
 /** The command `journal`. */
 export const journalCommand: Command<CommandRequest, readonly Entry[]> = {

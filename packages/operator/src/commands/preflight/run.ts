@@ -7,21 +7,16 @@ import { loginFor } from '../../account/login.js';
 import { credentialsFailed, openClients } from '../../account/open-account.js';
 import type { SessionOptions } from '../../provisioned/session/open-session.js';
 import { chooseStateBucket, requireBucket, type StateBucket } from '../../account/state-bucket.js';
-import { type Finding, findingLine } from '../../provisioned/preflight/finding.js';
+import type { Finding } from '../../provisioned/preflight/finding.js';
 import { type Need, needBeside, needHere } from '../../provisioned/preflight/need.js';
 import { alarmScope } from '../../rollout/checks/runner-checks.js';
-import { reportOutcome } from '../../messages/outcome.js';
 import { runAccountChecks, runCheck } from '../../provisioned/preflight/account-findings.js';
 import { accountCheckOf } from '../../provisioned/rollout/provisioned-cluster.js';
 
-/** Checks that an account is ready for this release, and prints one line per finding. Changes nothing. */
+/** Checks that an account is ready for this release. Changes nothing. */
 export async function runInAccount(parts: SessionOptions): Promise<readonly Finding[]> {
   using clients = openClients(parts.cloud);
-  const findings = await runPreflightChecks(parts, clients);
-  for (const finding of findings) parts.say(findingLine(finding));
-  if (findings.some(({ state }) => state === 'refused'))
-    reportOutcome(parts, { lines: [], reasons: ['account-not-ready'] });
-  return findings;
+  return await runPreflightChecks(parts, clients);
 }
 
 /** Runs the preflight checks with the given clients. */

@@ -42,26 +42,31 @@ export async function readMonitoring(
 ): Promise<Monitoring> {
   const archive = await readArchiveStatus(session);
   const [backup, certificates] = await Promise.all([
-    readBackupStatus(session, archive, limit),
-    readCertificates(session).catch((error: unknown) => warnOfUnreadable(session, 'certificates', error)),
+    readBackupAge(session, archive, limit).catch(warnOfUnreadable(session, 'backups')),
+    readCertificates(session).catch(warnOfUnreadable(session, 'certificates')),
   ]);
   return { backup, certificates, ...(archive && { archive }) };
 }
 
-/** Reads the newest restorable backup, and warns if it is overdue. Null if the backups cannot be read. */
-export function readBackupStatus(
-  session: AccountSession,
-  archive: ArchiveStatus | undefined,
-  limit: BackupLimit | undefined,
-): Promise<Monitoring['backup']> {
-  return readBackupAge(session, archive, limit).catch((error: unknown) =>
-    warnOfUnreadable(session, 'backups', error),
-  );
+/** A release reports its backup only in production. */
+export async function readReleaseBackup(session: AccountSession): Promise<Pick<ClusterStatus, 'backup'>> {
+  const { config, release, requireRehearsal = false } = session;
+  const limit = chooseBackupLimit({
+    access: {},
+    environment: config.environment,
+    requireRehearsal,
+    service: release.service,
+  });
+  if (limit === undefined) return {};
+  const backup = await readBackupAge(session, undefined, limit).catch(warnOfUnreadable(session, 'backups'));
+  return { backup };
 }
 
-function warnOfUnreadable({ say }: AccountSession, what: string, error: unknown): null {
-  say(`warning: cannot read the ${what}: ${errorMessage(error)}`);
-  return null;
+function warnOfUnreadable({ say }: AccountSession, what: string): (error: unknown) => null {
+  return (error) => {
+    say(`warning: cannot read the ${what}: ${errorMessage(error)}`);
+    return null;
+  };
 }
 
 async function readBackupAge(

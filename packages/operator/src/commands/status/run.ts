@@ -7,15 +7,18 @@ import {
   readMissingIsolation,
   readOutdatedWorkflows,
 } from './missing-isolation.js';
-import { readMissingProtections, readMissingReleaseProtections } from './missing-protections.js';
-import type { Status } from '../../provisioned/rollout/operate.js';
+import {
+  readMissingProtections,
+  readMissingReleaseProtections,
+  type Running,
+} from './missing-protections.js';
+import type { ClusterSummary } from '../../provisioned/rollout/summary.js';
 import { formatNodeHints } from '../../messages/ssh-command.js';
 import { printClusterStatus, type RunStatus } from '../../rollout/status.js';
 import type { OpenAdopted, OpenProvisioned } from '../command.js';
 import type { ClusterStatus, NodeStatus } from '../results.js';
-import { chooseBackupLimit, readBackupStatus, readMonitoring } from './monitoring.js';
-import { describeWithWarnings } from './status-warnings.js';
-import type { AccountSession, MemberSession } from '../../provisioned/session/cluster-session.js';
+import { chooseBackupLimit, readMonitoring, readReleaseBackup } from './monitoring.js';
+import type { MemberSession } from '../../provisioned/session/cluster-session.js';
 import { type WithStepTexts, withStepTexts } from '../../messages/command-hints.js';
 import { observeProvisioned } from '../../provisioned/rollout/provisioned-cluster.js';
 import { assignCommand } from '../../provisioned/session/admit-session.js';
@@ -24,70 +27,65 @@ import { assignCommand } from '../../provisioned/session/admit-session.js';
 export type StatusResult = Omit<ClusterStatus, 'next'>;
 
 /** Observes the cluster, and warns of missing protections and backups. */
-export async function runProvisioned({
-  definition,
-  session,
-}: OpenProvisioned<MemberSession>): Promise<WithStepTexts<Status> & StatusResult> {
+export async function runProvisioned(
+  opened: OpenProvisioned<MemberSession>,
+): Promise<WithStepTexts<RunStatus & { readonly cluster: ClusterSummary | null }> & StatusResult> {
+  const { definition, session } = opened;
   const managed = await observeProvisioned(session);
   const describe: typeof managed.describe = async () => {
-    const details = await describeWithWarnings(session, managed, (running) =>
-      definition === null
-        ? [
-            readMissingReleaseProtections(session, running),
-            readMissingDenial(session, session.hints.other('upgrade').text),
-            readMissingDataProtections(
-              { service: session.release.service, hints: session.hints },
-              session,
-              running,
-            ),
-          ]
-        : [
-            readMissingProtections(definition, session, running),
-            readMissingIsolation(definition, session, running),
-          ],
-    );
-    if (details.cluster === null) return details;
+    const details = await managed.describe();
+    const { cluster } = details;
+    if (cluster === null) return details;
+    const nodes = cluster.nodes.flatMap(({ node, role }) => (role === 'silent' ? [] : node));
+    const warnings = (
+      await Promise.all(startProtectionChecks(opened, { stack: managed.stack, nodes }))
+    ).flat();
+    for (const warning of warnings) session.say(`warning: ${warning}`);
     session.say(formatNodeHints(session.hints));
-    const monitoring =
-      definition === null
-        ? readReleaseBackup(session)
-        : readMonitoring(session, chooseBackupLimit(definition));
-    return { ...details, ...(await monitoring) };
+    const monitoring = await (definition === null
+      ? readReleaseBackup(session)
+      : readMonitoring(session, chooseBackupLimit(definition)));
+    const warned = { ...cluster, warnings: [...(cluster.warnings ?? []), ...warnings] };
+    return { ...details, cluster: warned, ...monitoring };
   };
   const status = await printClusterStatus({
     ...managed,
     describe,
     scope: assignCommand(session, 'read').operations,
   });
-  return { ...withStepTexts(status), nodes: listProvisionedNodes(status) };
+  return { ...withStepTexts(status), nodes: listProvisionedNodes(status.cluster) };
 }
 
-/** A release reports its backup only in production. */
-async function readReleaseBackup(session: AccountSession): Promise<Pick<ClusterStatus, 'backup'>> {
-  const { config, release, requireRehearsal = false } = session;
-  const limit = chooseBackupLimit({
-    access: {},
-    environment: config.environment,
-    requireRehearsal,
-    service: release.service,
-  });
-  return limit === undefined ? {} : { backup: await readBackupStatus(session, undefined, limit) };
+/** Each check resolves with its warnings. */
+function startProtectionChecks(
+  { definition, session }: OpenProvisioned<MemberSession>,
+  running: Running,
+): readonly Promise<readonly string[]>[] {
+  if (definition !== null)
+    return [
+      readMissingProtections(definition, session, running),
+      readMissingIsolation(definition, session, running),
+    ];
+  const { release, hints } = session;
+  return [
+    readMissingReleaseProtections(session, running),
+    readMissingDenial(session, hints.other('upgrade').text),
+    readMissingDataProtections({ service: release.service, hints }, session, running),
+  ];
 }
 
 /** Observes the cluster. */
 export function runAdopted(adopted: OpenAdopted): Promise<StatusResult> {
   const { definition, account } = adopted;
   return withManagedAdopted(adopted, {}, async (managed) => {
-    for (const warning of definition === null
-      ? []
-      : await readOutdatedWorkflows(definition.invocation.folder))
-      account.say(`warning: ${warning}`);
+    const outdated = definition === null ? [] : await readOutdatedWorkflows(definition.invocation.folder);
+    for (const warning of outdated) account.say(`warning: ${warning}`);
     const status = await printClusterStatus(managed.forCommand('read'));
     return { ...withStepTexts(status), nodes: listAdoptedNodes(status) };
   });
 }
 
-function listProvisionedNodes({ cluster }: Status): readonly NodeStatus[] {
+function listProvisionedNodes(cluster: ClusterSummary | null): readonly NodeStatus[] {
   return (cluster?.nodes ?? []).map(({ node, instance, version, role, problems }) => ({
     node,
     instance,

@@ -13,13 +13,11 @@ import {
   removeLocalSnapshots,
 } from '../../rollout/local-snapshots.js';
 import { prunableSnapshots } from '../../rollout/prunable-snapshots.js';
+import type { ExpiredEnvironment } from '../results.js';
 import type { CommandRequest } from './index.js';
 
 /** An environment that a sweep found. */
-export interface SweptEnvironment {
-  readonly environment: string;
-  /** When the environment expired, in ISO 8601 format. */
-  readonly expires: string;
+export interface SweptEnvironment extends ExpiredEnvironment {
   readonly count: number;
 }
 

@@ -1,16 +1,9 @@
 import type { Confirm } from '../../rollout/confirm-write-loss.js';
 import { rollBackCluster } from '../../rollout/rollback.js';
-import type { RunStatus } from '../../rollout/status.js';
 import { upgradeCluster } from '../../rollout/upgrade.js';
 import { readProvisioned } from './provisioned-cluster.js';
-import type { ClusterSummary } from './summary.js';
 import type { StackRequest } from '../stack/stack-request.js';
 import type { ClusterSession } from '../session/cluster-session.js';
-
-/** The result of `status --json`. */
-export interface Status extends RunStatus {
-  readonly cluster: ClusterSummary | null;
-}
 
 /** Upgrades the cluster to the session's release, or resumes an upgrade. */
 export async function upgrade(session: ClusterSession, request?: StackRequest): Promise<void> {

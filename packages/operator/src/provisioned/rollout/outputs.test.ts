@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { consulLoopback } from '@moult/consul-probe/internal';
 import { etcd as etcdDefinition } from '@moult/etcd-probe/service';
 import { description as consul } from '../../testing/test-session.js';
-import { outputLines, outputsOf, parametersOf } from './outputs.js';
+import { outputsOf, parametersOf } from './outputs.js';
 
 const clients = {
   securityGroupId: 'sg-0c',
@@ -30,19 +30,6 @@ test('the outputs have the open endpoints and the CA certificate', () => {
     authority: certificate,
     'clients-security-group': 'sg-0c',
   });
-  expect(outputLines(found)).toMatchInlineSnapshot(`
-    [
-      "prod/etcd in us-east-1",
-      "consul-1                10.7.0.16",
-      "consul-2                10.7.1.16",
-      "consul-3                10.7.2.16",
-      "vpc-id                  vpc-0a",
-      "endpoints               https://10.7.0.16:2379 https://10.7.1.16:2379 https://10.7.2.16:2379",
-      "clients-security-group  sg-0c",
-      "open to clients: tcp 2379",
-      "other stacks read vpc-id, addresses, endpoints, authority, clients-security-group in SSM below /moult/prod/etcd-outputs/",
-    ]
-  `);
 });
 
 test('the outputs have the DNS names of a cluster with a hosted zone', () => {
@@ -54,7 +41,6 @@ test('the outputs have the DNS names of a cluster with a hosted zone', () => {
     name: cluster,
     'node-names': `etcd-1.${cluster},etcd-2.${cluster}`,
   });
-  expect(outputLines(found)).toContain(`node-names              etcd-1.${cluster} etcd-2.${cluster}`);
 });
 
 // Safety rule: a closed port is not published as an endpoint.
@@ -62,7 +48,6 @@ test('a cluster without clients has addresses, but no endpoints', () => {
   const found = outputsOf(consul, consulLoopback, null);
   expect(parametersOf(found)).toEqual({ 'vpc-id': 'vpc-0a', addresses: '10.7.0.16,10.7.1.16,10.7.2.16' });
   expect(found).toMatchObject({ endpoints: [], authority: null, clients: null, names: null });
-  expect(outputLines(found)).toContain('No port is open to clients: --clients opens them.');
   expect(outputsOf({ ...etcd, clients: { ...clients, ports: [] } }, etcdDefinition, null).endpoints).toEqual(
     [],
   );
@@ -89,5 +74,4 @@ test('a database gives a connection string instead of HTTPS endpoints', () => {
   const found = outputsOf({ ...etcd, clients: open }, { client }, null);
   const endpoints = etcd.nodes.map(({ serviceAddress }) => `${serviceAddress}:5432`).join();
   expect(parametersOf(found)).toMatchObject({ endpoints, 'connection-string': `db://${endpoints}` });
-  expect(outputLines(found).join('\n')).toContain(`db://${endpoints}`);
 });

@@ -1,9 +1,6 @@
-import { type ClusterSecrets, parameterFolders } from '@moult/aws/internal';
+import type { ClusterSecrets } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { ClientSupport, ServiceDefinition } from '@moult/service';
-import { columnLines } from '../../messages/column-lines.js';
-import type { CommandHints } from '../../messages/command-hints.js';
-import { nameSetting } from '../../account/settings/sources.js';
 
 /** A cluster's outputs for applications and other stacks. Contains no secret. */
 export interface Outputs {
@@ -108,25 +105,4 @@ export async function readOutputs(
   const isThere = name !== undefined && (await secrets.list()).includes(name);
   const authority = isThere ? ((await secrets.read([name])).get(name) ?? null) : null;
   return outputsOf(description, service, authority);
-}
-
-/** The outputs as text. Pure. */
-export function outputLines(found: Outputs, hints?: CommandHints): readonly string[] {
-  const { environment, cluster, region, addresses, clients } = found;
-  const parameters = parametersOf(found);
-  const ports = (clients?.ports ?? []).map(({ port, protocol }) => `${protocol} ${String(port)}`);
-  const rows = [
-    ...Object.entries(addresses).map(([node, address]) => [node, address]),
-    ...Object.entries(parameters)
-      .filter(([name]) => name !== 'addresses' && name !== 'authority')
-      .map(([name, value]) => [name, name === 'connection-string' ? value : value.replaceAll(',', ' ')]),
-  ];
-  return [
-    `${environment}/${cluster} in ${region}`,
-    ...columnLines(rows),
-    ports.length === 0
-      ? `No port is open to clients: ${nameSetting('clients', hints)} opens them.`
-      : `open to clients: ${ports.join(', ')}`,
-    `other stacks read ${Object.keys(parameters).join(', ')} in SSM below /moult/${environment}/${parameterFolders(cluster).outputs}/`,
-  ];
 }

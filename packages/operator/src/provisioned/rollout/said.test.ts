@@ -6,7 +6,6 @@ import { expect, test } from 'vitest';
 import { formatOutcome } from '../../messages/outcome.js';
 import { commandHints } from '../../messages/command-hints.js';
 import { expectedLine, expectedMs } from '../../rollout/expected.js';
-import { entryLine } from '../../rollout/journal.js';
 import { describeLastRun } from '../../rollout/status.js';
 import { summaryLines } from './summary.js';
 
@@ -112,15 +111,6 @@ test('finished, halted and running runs each report their state', async () => {
   expect(under[0]).toContain('; running, last runner');
   const noRun = { pointer: { record: null, etag: null }, entries: [], progress: nothingYet };
   expect(formatOutcome(describeLastRun(noRun, hints))).toEqual(['no run is on record here']);
-});
-
-test('every entry of a journal is one line, with its number, time, kind and author', async () => {
-  const entries = await journalOf(() => undefined);
-  const lines = entries.map(entryLine);
-  expect(lines.every((line, at) => line.startsWith(String(at).padStart(4)) && !line.includes('\n'))).toBe(
-    true,
-  );
-  expect(lines.some((line) => /step-passed\s+kv-1 prove\s/.test(line))).toBe(true);
 });
 
 test('the expected duration includes the bake times', async () => {

@@ -1,12 +1,19 @@
 import { newClients } from '@moult/aws';
 import { closeClients } from '@moult/aws/internal';
-import { accessFrom, type Finding, findingLine, type Interrupts, preflight } from '@moult/operator/internal';
+import {
+  accessFrom,
+  type Finding,
+  findingLine,
+  type Interrupts,
+  preflightCommand,
+} from '@moult/operator/internal';
 import { CommandFailed } from '@moult/service';
-import { confirmOnTerminal, onSignals, openPrompt, processFrontend } from '@moult/cli/internal/output';
+import { confirmOnTerminal, onSignals, openPrompt } from '@moult/cli/internal/output';
 import { reportsFolder } from '../cloud/workspace.js';
 import { hintsOf } from '../own/own-sessions.js';
 import { configOf } from '../request/config-of.js';
 import { formatCommand, type RehearsalRequest } from '../request/request.js';
+import { executeOnRelease } from '../scenario/execute-command.js';
 import { requireScenario } from '../scenario/scenarios.js';
 import { loadRehearsal } from '../service/rehearsals.js';
 import { resolveAccountParts, type AccountAccess } from '../account/account.js';
@@ -110,11 +117,9 @@ async function runPreflight(
     // A derived starting image has the target's base image, so the first release's own base need not exist.
     release: service.olderImage === undefined ? service.from : service.to,
     cloud: route.access,
-    environment: route.variables,
     interrupts,
     say: () => undefined,
-    frontend: processFrontend(),
     hints: hintsOf(request, service, 'create'),
   };
-  return preflight(parts);
+  return executeOnRelease(preflightCommand, {}, parts);
 }

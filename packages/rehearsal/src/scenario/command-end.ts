@@ -1,5 +1,4 @@
 import type { ClusterSession } from '@moult/operator/internal';
-import { CommandStopped, reportOutcome, stopCodes } from '@moult/operator/internal/output';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type ExitCode } from '@moult/service';
 
@@ -24,21 +23,6 @@ export async function runToEnd(
     if (session.interrupts.readStopRequest() !== 'none') throw error;
     const says = errorMessage(error);
     return { code: error instanceof CommandFailed ? error.exitCode : 1, says };
-  }
-}
-
-/** Runs an operation of a ready-made release, and returns the exit code that its command would have. */
-export async function runOnRelease(
-  session: ClusterSession,
-  operation: (session: ClusterSession) => Promise<unknown>,
-): Promise<ExitCode> {
-  try {
-    await operation(session);
-    return 0;
-  } catch (error) {
-    if (!(error instanceof CommandStopped)) throw error;
-    reportOutcome(session, error.outcome);
-    return stopCodes[error.kind];
   }
 }
 

@@ -2,15 +2,15 @@ import type { ClusterRelease } from '@moult/cli';
 import {
   type ClusterSession,
   type CopySource,
-  create,
-  rollback,
-  upgradeWithBackup,
+  createCommand,
+  rollbackCommand,
+  upgradeCommand,
 } from '@moult/operator/internal';
 import type { ClusterCommands } from '@moult/operator/internal/cluster';
 import type { ExitCode } from '@moult/service';
 import type { RehearsedService } from '../rehearsed-service.js';
-import { runOnRelease } from './command-end.js';
 import { type DerivedDefinition, runOnDerived } from './derived-cluster.js';
+import { awaitExitCode, executeOnRelease } from './execute-command.js';
 
 /** `apply` plans for itself, and its confirmation prompt is answered with yes. */
 const noPlan = undefined;
@@ -37,7 +37,8 @@ export interface RehearsedCommands {
 
 /** Chooses the commands that create a rehearsal's cluster from an image. */
 export function chooseCreation({ own, from }: RehearsedService, imageId: string): CreationCommands {
-  if (own === undefined) return { create: (session) => runOnRelease(session, create) };
+  if (own === undefined)
+    return { create: (session) => awaitExitCode(executeOnRelease(createCommand, {}, session)) };
   const start = deriveStart(own, from, imageId);
   return {
     create: (session) => runOnDerived(start, session, applyDefinition),
@@ -55,8 +56,8 @@ export function chooseCommands(
   const { own } = service;
   if (own === undefined)
     return {
-      upgrade: (session) => runOnRelease(session, upgradeWithBackup),
-      rollback: (session) => runOnRelease(session, rollback),
+      upgrade: (session) => awaitExitCode(executeOnRelease(upgradeCommand, {}, session)),
+      rollback: (session) => awaitExitCode(executeOnRelease(rollbackCommand, {}, session)),
     };
   const start = deriveStart(own, service.from, images.from.id);
   const definition = to === service.neverHealthy ? own.neverHealthy : own.to;

@@ -2,15 +2,14 @@ import { dirname } from 'node:path';
 import { builtInServices } from '@moult/cli/internal';
 import type { StackExtras } from '@moult/cluster-stack/internal';
 import type { ClusterSession, ClusterSource, Config, DefinedCluster } from '@moult/operator/internal';
-import { ClusterError } from '@moult/operator/internal/api';
 import {
   type ClusterCommands,
   createClusterCommands,
   locateByDefinition,
 } from '@moult/operator/internal/cluster';
 import type { ExitCode } from '@moult/service';
-import { processFrontend } from '@moult/cli/internal/output';
 import { type DescriptionSource, loadService } from '../service/load-service.js';
+import { awaitExitCode, createCaller, readAccess } from './execute-command.js';
 
 /** A definition as a rehearsal applies it, with its own pinned image. The user's lock file is neither read nor written. */
 export interface DerivedDefinition extends ClusterSource {
@@ -87,34 +86,8 @@ export async function runOnDerived(
   session: ThrowawayAccess,
   work: (cluster: ClusterCommands) => Promise<unknown>,
 ): Promise<ExitCode> {
-  const { config, cloud, lifetime, interrupts, say, onEvent = () => undefined, onApplied } = session;
-  const { onTerraformCall } = session;
-  const throwaway = {
-    auth: await session.login(),
-    cloud,
-    lifetime,
-    onTerraformCall,
-    ...(onApplied && { onApplied }),
-  };
-  const cluster = createClusterCommands({
-    name: derived.definition.name,
-    environment: config.environment,
-    locate: async () => locateByDefinition(await deriveCluster(derived, session), throwaway),
-    // The rehearsal owns the interrupts, so a command must not dispose of them.
-    openFrontend: () => ({
-      ...processFrontend(),
-      say,
-      onEvent,
-      openInterrupts: () => ({ ...interrupts, [Symbol.dispose]: () => undefined }),
-    }),
-    confirm: () => Promise.resolve(true),
-  });
-  try {
-    await work(cluster);
-    return 0;
-  } catch (error) {
-    if (!(error instanceof ClusterError)) throw error;
-    if ('cause' in error) throw error.cause;
-    return error.exitCode as ExitCode;
-  }
+  const throwaway = await readAccess(session);
+  const locate = async () => locateByDefinition(await deriveCluster(derived, session), throwaway);
+  const names = { name: derived.definition.name, environment: session.config.environment };
+  return awaitExitCode(work(createClusterCommands({ ...names, ...createCaller(session, locate) })));
 }

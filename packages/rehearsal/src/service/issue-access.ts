@@ -1,5 +1,6 @@
-import { admitSession, manageAccess, type ClusterSession } from '@moult/operator/internal';
+import { accessCommand, type ClusterSession } from '@moult/operator/internal';
 import type { ClientCredentials } from '@moult/service';
+import { executeOnRelease } from '../scenario/execute-command.js';
 
 /** Runs `access issue` for the keys of the rehearsal, and returns the issued files by name. */
 export function issueAccess(session: ClusterSession): Promise<ClientCredentials> {
@@ -14,10 +15,7 @@ export function issueSharedAccess(session: ClusterSession): Promise<ClientCreden
 async function issueFiles(session: ClusterSession, prefix?: string): Promise<ClientCredentials> {
   // The application's name includes the random environment name, because a restored backup may already contain any fixed name.
   const what = ['issue', `rehearsal-${session.config.environment}`];
-  const cluster = {
-    session: await admitSession(session, 'grant-access'),
-    confirm: () => Promise.resolve(true),
-  };
-  const issued = await manageAccess(cluster, { what, prefix, days: 1, delivery: 'result' });
+  const request = { what, prefix, days: 1, delivery: 'result' } as const;
+  const issued = await executeOnRelease(accessCommand, request, session);
   return (issued as { readonly files: ClientCredentials }).files;
 }

@@ -15,7 +15,8 @@ import { startRun } from '../rollout/run-rollout.js';
 import { printClusterStatus } from '../rollout/status.js';
 import { type AdoptedScenario, adoptedScenario, managedOf } from '../testing/adopted-scenario.js';
 import { toExitCode } from '../testing/to-exit-code.js';
-import { readManagedAdopted, runRecordsOf } from './managed-adopted.js';
+import { readManagedAdopted } from './managed-adopted.js';
+import { runRecordsOf } from './with-adopted-lease.js';
 import { adoptedTarget } from './adopted-target.js';
 
 async function upgrade({ scenario, session }: AdoptedScenario, onEvent?: Runner['onEvent']): Promise<number> {

@@ -10,14 +10,12 @@ import type {
 import { readCallerIdentity } from '@moult/aws/internal';
 import { CommandFailed } from '@moult/service';
 import { memoize } from '../account/memoize.js';
-import { observeCurrentRun, isRunnerGone, type RunRecords, runUnderWay } from '../state/current-run.js';
+import { observeCurrentRun, isRunnerGone, runUnderWay } from '../state/current-run.js';
 import { rollBackCluster } from '../rollout/rollback.js';
 import { runSituation } from '../rollout/situation.js';
 import { adoptedDeployment, type AdoptedSession, adoptedTarget, observeAdopted } from './adopted-target.js';
 import { checkReplacement } from './check-replacement.js';
 import { chooseAdoptedImage, type RolloutTarget } from './choose-image.js';
-import type { Account } from './cluster/account.js';
-import { type AdoptedCluster, adoptedPlace } from './cluster/record.js';
 import { loadAdoptableService } from './cluster/services.js';
 import { describeMembers } from './describe-members.js';
 import type { AdoptedConnection } from './open-adopted.js';
@@ -27,6 +25,7 @@ import { loadRollbackTarget } from './remembered-roots.js';
 import { previewImageCheck, requireSafeImage } from './require-safe-image.js';
 import { describeSuspension, resumeGroups } from './suspended-groups.js';
 import type { OperationCommand } from '../state/operation.js';
+import { runRecordsOf } from './with-adopted-lease.js';
 
 /** The options of a command for an adopted cluster. */
 export interface AdoptedOptions {
@@ -39,14 +38,6 @@ export interface AdoptedOptions {
   readonly acceptDowntime?: readonly string[] | undefined;
   /** The names of the state that may be lost. */
   readonly acceptLoss?: readonly string[] | undefined;
-}
-
-/** The location of an adopted cluster's runs. */
-export function runRecordsOf(
-  { clients, stateBucket, entries }: Account,
-  { name }: Pick<AdoptedCluster, 'name'>,
-): RunRecords {
-  return { s3: clients.s3, place: adoptedPlace(stateBucket, name), entries };
 }
 
 /** Reads the last run of an adopted cluster. `open` is called once, when the nodes are first needed, so that `status` and `pause` work without SSH. */

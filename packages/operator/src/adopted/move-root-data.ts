@@ -5,7 +5,6 @@ import { recordAcceptedLoss } from '../rollout/record-loss.js';
 import type { Account } from './cluster/account.js';
 import { findGroupBlockers } from './group-blockers.js';
 import { resumeGroups, suspendGroups, withGroupsSuspended } from './suspended-groups.js';
-import { runRecordsOf } from './managed-adopted.js';
 import { moveOneByOne } from './move-one-by-one.js';
 import { moveNode } from './move-node.js';
 import { openAdopted } from './open-adopted.js';
@@ -13,7 +12,7 @@ import type { AdoptedCluster, MemberNode } from './cluster/record.js';
 import { loadAdoptableService } from './cluster/services.js';
 import { findingLines, obstacleReasons } from './survey/finding.js';
 import type { ClusterSurvey } from './survey/survey-cluster.js';
-import { withAdoptedLease } from './with-adopted-lease.js';
+import { runRecordsOf, withAdoptedLease } from './with-adopted-lease.js';
 
 /** The survey of a cluster with data on root volumes, and the confirmation prompt for moving it. */
 export interface MoveRequest {

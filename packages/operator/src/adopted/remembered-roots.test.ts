@@ -17,7 +17,7 @@ import { checkImage } from './check-image.js';
 import { chooseAdoptedImage } from './choose-image.js';
 import { listAdopted, type MemberNode } from './cluster/record.js';
 import { readRootHistory, rootHistoryKey } from './cluster/root-history.js';
-import { runRecordsOf } from './managed-adopted.js';
+import { runRecordsOf } from './with-adopted-lease.js';
 import { openPins } from './remembered-roots.js';
 import { runCommand } from '../testing/run-commands.js';
 import { releaseCommand } from '../commands/release/index.js';

@@ -2,7 +2,7 @@ import { listRuns } from '@moult/aws/internal';
 import { errorMessage, isDescribed, nothingYet, type Plan, replay } from '@moult/rolling-upgrade/internal';
 import { journalOf } from '../state/current-run.js';
 import type { Account } from './cluster/account.js';
-import { runRecordsOf } from './managed-adopted.js';
+import { runRecordsOf } from './with-adopted-lease.js';
 import { openAdopted } from './open-adopted.js';
 import type { AdoptedCluster } from './cluster/record.js';
 import { loadRecordedService } from './cluster/services.js';

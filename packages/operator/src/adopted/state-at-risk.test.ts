@@ -6,7 +6,7 @@ import { startRun } from '../rollout/run-rollout.js';
 import { adoptable } from '../testing/adopted-account.js';
 import { type AdoptedScenario, adoptedScenario, managedOf } from '../testing/adopted-scenario.js';
 import { adoptedTarget } from './adopted-target.js';
-import { runRecordsOf } from './managed-adopted.js';
+import { runRecordsOf } from './with-adopted-lease.js';
 import { runCommand } from '../testing/run-commands.js';
 import { switchoverCommand } from '../commands/switchover/index.js';
 import * as connections from './open-adopted.js';

@@ -1,10 +1,10 @@
 import { gated, withThrottleRetry } from '@moult/aws/internal';
+import type { RunRecords } from '../state/current-run.js';
 import type { LeaseName } from '../state/lease.js';
 import type { OperationCommand } from '../state/operation.js';
-import { withOperation, admitCommand, type OperationScope } from '../state/with-operation.js';
+import { withOperation, type OperationScope } from '../state/with-operation.js';
 import type { Account } from './cluster/account.js';
 import { type AdoptedCluster, adoptedPlace } from './cluster/record.js';
-import type { Adopted } from './with-managed.js';
 
 /** The work that needs a lease. */
 interface AdoptedWork {
@@ -25,26 +25,26 @@ export function withAdoptedLease<Value>(
 ): Promise<Value> {
   const { clients, holder, say, interrupts } = account;
   return withOperation(
-    createScope(account, cluster, command),
+    createAdoptedScope(account, cluster, command),
     { holder, say, interrupts, lease },
     ({ still }) =>
       work({ ...account, clients: withThrottleRetry(gated(clients, still), interrupts.second) }, still),
   );
 }
 
-/**
- * Checks a command against the unfinished operations of an adopted cluster.
- * @throws {CommandFailed} (4) if one of them refuses it.
- */
-export async function admitAdopted({ account, cluster }: Adopted, command: OperationCommand): Promise<void> {
-  await admitCommand(createScope(account, cluster, command));
-}
-
-function createScope(
-  { clients, stateBucket, hints }: Account,
-  { name }: AdoptedWork['cluster'],
+/** The scope of a command on an adopted cluster, whose runs belong to no release. */
+export function createAdoptedScope(
+  account: Account,
+  cluster: AdoptedWork['cluster'],
   command: OperationCommand,
 ): OperationScope {
-  const records = { s3: clients.s3, place: adoptedPlace(stateBucket, name) };
-  return { records, hints, request: { command, release: '' } };
+  return { records: runRecordsOf(account, cluster), hints: account.hints, request: { command } };
+}
+
+/** The location of an adopted cluster's runs. */
+export function runRecordsOf(
+  { clients, stateBucket, entries }: Account,
+  { name }: AdoptedWork['cluster'],
+): RunRecords {
+  return { s3: clients.s3, place: adoptedPlace(stateBucket, name), entries };
 }

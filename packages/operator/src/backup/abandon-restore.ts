@@ -1,8 +1,7 @@
 import { CommandFailed } from '@moult/service';
 import { describeOperation } from '../state/describe-operation.js';
 import { readRestoreBlocker, readUnfinishedRestore } from '../state/restore-record.js';
-import { admitSession } from '../provisioned/session/admit-session.js';
-import { recordsOf, type ClusterSession } from '../provisioned/session/cluster-session.js';
+import { recordsOf, type CommandSession } from '../provisioned/session/cluster-session.js';
 import { withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
 import { isPointInTime } from './point-in-time.js';
 import { remountVolumes } from './restore-instances.js';
@@ -11,8 +10,7 @@ import { SourceArchive } from './source-archive.js';
 import { removeRestoreLeftovers } from './staged-copies.js';
 
 /** Ends an unfinished restore where it is, so that another source can be restored or the cluster repaired. */
-export async function abandonRestore(given: ClusterSession): Promise<void> {
-  const session = await admitSession(given, 'abandon-restore');
+export async function abandonRestore(session: CommandSession): Promise<void> {
   await withClusterLease(session, async (leased) => {
     const entry = await readUnfinishedRestore(recordsOf(leased.session));
     if (entry === null) throw CommandFailed.of('no-run', 1, 'There is no unfinished restore.');

@@ -11,7 +11,7 @@ import { BackupAccount } from '../testing/backup-account.js';
 import { recordHaltedRun, recordRun } from '../testing/stopped-run.js';
 import { readBackup } from './backup-content.js';
 import { refuseIncompatible } from './compatibility.js';
-import { restore } from './restore.js';
+import { restore } from '../testing/backup-commands.js';
 import { findBackup } from './stored-backups.js';
 import { runCommand } from '../testing/run-commands.js';
 import { backupCommand } from '../commands/backup/index.js';

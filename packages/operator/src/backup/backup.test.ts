@@ -8,15 +8,13 @@ import { withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
 import { journalOf } from '../state/current-run.js';
 import { readUnfinishedRestore } from '../state/restore-record.js';
 import { BackupAccount } from '../testing/backup-account.js';
-import { createWithBackup, listIds, runBackup } from '../testing/backup-commands.js';
+import { abandonRestore, restore, createWithBackup, listIds, runBackup } from '../testing/backup-commands.js';
 import { saveLocalSnapshots } from '../testing/local-snapshots.js';
 import { createOnlineLoader } from '../testing/online-loader.js';
 import { clusterTags } from '../testing/recorded-session.js';
 import { description } from '../testing/test-session.js';
 import { backUpBeforeChange } from './backup.js';
 import { discardData } from './discard-volumes.js';
-import { abandonRestore } from './abandon-restore.js';
-import { restore } from './restore.js';
 import { admitStep } from '../testing/run-commands.js';
 
 const dayMs = 86_400_000;

@@ -11,7 +11,7 @@ import { BackupAccount } from '../testing/backup-account.js';
 import { stateKey, terraformState } from '../testing/recorded-session.js';
 import { description } from '../testing/test-session.js';
 import { backUpBeforeChange } from './backup.js';
-import { restore } from './restore.js';
+import { restore } from '../testing/backup-commands.js';
 import { backupsOf, deleteBackups } from './stored-backups.js';
 import { runCommand, admitStep } from '../testing/run-commands.js';
 import { backupCommand } from '../commands/backup/index.js';

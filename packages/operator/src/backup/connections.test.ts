@@ -3,7 +3,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { SshPools } from '../provisioned/engine/open-cluster.js';
 import type { FailingAccount } from '../testing/failing-account.js';
 import { createAccount, newest, takeBackup } from '../testing/recovery-setup.js';
-import { restore } from './restore.js';
+import { restore } from '../testing/backup-commands.js';
 
 test.each<[string, (account: FailingAccount) => Promise<unknown>]>([
   ['a backup', takeBackup],

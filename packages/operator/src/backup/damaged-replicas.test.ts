@@ -2,7 +2,7 @@ import { expect, test, vi } from 'vitest';
 import { withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
 import { FailingAccount } from '../testing/failing-account.js';
 import { newest, nodes, takeBackup } from '../testing/recovery-setup.js';
-import { restore } from './restore.js';
+import { restore } from '../testing/backup-commands.js';
 import { backupsOf } from './stored-backups.js';
 import { admitStep } from '../testing/run-commands.js';
 

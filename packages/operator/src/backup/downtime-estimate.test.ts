@@ -1,7 +1,7 @@
 import { DescribeInstanceTypesCommand } from '@aws-sdk/client-ec2';
 import { expect, test } from 'vitest';
 import { createAccount, newest } from '../testing/recovery-setup.js';
-import { restore } from './restore.js';
+import { restore } from '../testing/backup-commands.js';
 
 const InstanceTypes = [{ EbsInfo: { EbsOptimizedInfo: { BaselineThroughputInMBps: 21.75 } } }];
 const describeType = (): Promise<object> => Promise.resolve({ InstanceTypes });

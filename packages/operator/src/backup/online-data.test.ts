@@ -7,8 +7,7 @@ import { recordsLocation, recordsOf } from '../provisioned/session/cluster-sessi
 import { FailingAccount } from '../testing/failing-account.js';
 import { createOnlineLoader } from '../testing/online-loader.js';
 import { newest, nodes, takeBackup } from '../testing/recovery-setup.js';
-import { abandonRestore } from './abandon-restore.js';
-import { restore } from './restore.js';
+import { abandonRestore, restore } from '../testing/backup-commands.js';
 
 const shown = Uint8Array.of(7);
 const each = (step: string) => ['i-1', 'i-2', 'i-3'].map((instance) => `${step} ${instance}`);

@@ -3,8 +3,7 @@ import { expect, test } from 'vitest';
 import { admitSession } from '../provisioned/session/admit-session.js';
 import { FailingAccount } from '../testing/failing-account.js';
 import { newest, nodes, positions, readNext, takeBackup } from '../testing/recovery-setup.js';
-import { abandonRestore } from './abandon-restore.js';
-import { restore } from './restore.js';
+import { abandonRestore, restore } from '../testing/backup-commands.js';
 import { backupsOf } from './stored-backups.js';
 
 /** A cluster whose nodes hold the parts 1, 2 and 3. */

@@ -6,7 +6,7 @@ import { ArchiveAccount } from '../testing/archive-account.js';
 import { BackupAccount } from '../testing/backup-account.js';
 import { newest } from '../testing/recovery-setup.js';
 import { parsePointInTime } from './point-in-time.js';
-import { restore } from './restore.js';
+import { restore } from '../testing/backup-commands.js';
 
 const now = new Date('2026-06-01T00:00:00Z');
 const request = { ...newest, to: '2026-01-31 15:05+01' };

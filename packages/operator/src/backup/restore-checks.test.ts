@@ -13,7 +13,7 @@ import { clusterTags, stateKey } from '../testing/recorded-session.js';
 import { createAccount, newest, positions } from '../testing/recovery-setup.js';
 import { description } from '../testing/test-session.js';
 import { checkCertificates } from './restore-checks.js';
-import { restore } from './restore.js';
+import { restore } from '../testing/backup-commands.js';
 import { timeId } from './upgrade-copies.js';
 
 const recovery = { ...newest, fromSurvivor: true };

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { onAbort } from '../messages/interrupts.js';
 import type { FailingAccount } from '../testing/failing-account.js';
 import { createAccount, newest, nodes, positions, readNext } from '../testing/recovery-setup.js';
-import { restore } from './restore.js';
+import { restore } from '../testing/backup-commands.js';
 
 const faults: Record<string, (account: FailingAccount, interrupt: () => void) => void> = {
   'an interrupt': (_, interrupt) => interrupt(),

@@ -6,8 +6,7 @@ import { admitSession } from '../provisioned/session/admit-session.js';
 import { type ClusterSession, recordsLocation } from '../provisioned/session/cluster-session.js';
 import { recordedSession } from '../testing/recorded-session.js';
 import { refuseIncompatible } from './compatibility.js';
-import { abandonRestore } from './abandon-restore.js';
-import { restore } from './restore.js';
+import { abandonRestore, restore } from '../testing/backup-commands.js';
 import { runCommand } from '../testing/run-commands.js';
 import { backupCommand } from '../commands/backup/index.js';
 

@@ -3,7 +3,6 @@ import type { RestoreEntry } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { CommandFailed, type KeptState, requireCapability } from '@moult/service';
 import { readUnfinishedRestore } from '../state/restore-record.js';
-import { admitCommand } from '../state/with-operation.js';
 import { createDecline } from '../messages/outcome.js';
 import { create } from '../provisioned/rollout/create.js';
 import { hasRecordsSince } from '../provisioned/logins/restored-logins.js';
@@ -71,16 +70,14 @@ type AdmittedCreator = Creator & { readonly session: CommandSession; readonly is
  * Replaces all data of a cluster by a backup, and creates the cluster first if there is none; or rebuilds it from a survivor. It resumes an
  * unfinished restore.
  */
-export async function restore(opened: ClusterSession, given: RestoreRequest): Promise<void> {
-  requireCapability(opened.release.service, 'backup');
-  const request = resolveTime(given, opened);
+export async function restore(session: CommandSession, given: RestoreRequest): Promise<void> {
+  requireCapability(session.release.service, 'backup');
+  const request = resolveTime(given, session);
   const { id, from, fromSurvivor, confirm } = request;
   if (fromSurvivor === true && from !== undefined)
     throw CommandFailed.ofInput(
       '--from-survivor uses a member of this cluster, so it cannot be combined with --from.',
     );
-  const session = assignCommand(opened, 'restore');
-  await admitCommand(session.operations);
   if (fromSurvivor === true) return recoverFromSurvivor(session, { node: id, confirm });
   const unfinished = await readUnfinishedRestore(recordsOf(session));
   if (unfinished?.recovery === undefined) return restoreBackup(session, request, unfinished);

@@ -2,7 +2,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import * as images from '../provisioned/session/choose-image.js';
 import { BackupAccount } from '../testing/backup-account.js';
 import { clusterTags, recordedSession } from '../testing/recorded-session.js';
-import { restore } from './restore.js';
+import { restore } from '../testing/backup-commands.js';
 import { refuseDamagingRestore } from './restored-version.js';
 import { runCommand } from '../testing/run-commands.js';
 import { backupCommand } from '../commands/backup/index.js';

@@ -2,6 +2,7 @@ import { PutObjectCommand } from '@aws-sdk/client-s3';
 import { allows, type PolicyDocument } from '@moult/aws/internal';
 import { type ArchiveSupport, type BackupSupport, requireCapability } from '@moult/service';
 import { expect, test, vi } from 'vitest';
+import { admitStep } from '../testing/run-commands.js';
 import { restoreDefined } from '../commands/restore/run.js';
 import { recordLoginEvent } from '../provisioned/logins/login-journal.js';
 import { archiveKey, openBackupKeys } from '../provisioned/stack/archive.js';
@@ -9,8 +10,7 @@ import { ArchiveAccount } from '../testing/archive-account.js';
 import { stateKey, terraformState } from '../testing/recorded-session.js';
 import { newest } from '../testing/recovery-setup.js';
 import { recordStage } from './restore-run.js';
-import { abandonRestore } from './abandon-restore.js';
-import { restore } from './restore.js';
+import { abandonRestore, restore } from '../testing/backup-commands.js';
 
 const time = '2026-01-31T14:05:00Z';
 const request = { ...newest, from: 'live', to: time };
@@ -85,7 +85,7 @@ test('a copy is not created from a pinned image that cannot read its source', as
   account.running = 0;
   const pinned = { imageId: 'ami-1', guestScripts: {} };
   const cluster = { environment: 'prod', service: session.release.service, hints: session.hints, pinned };
-  await expect(restoreDefined(cluster as never, session, request)).rejects.toMatchObject({
+  await expect(restoreDefined(cluster as never, admitStep(session), request)).rejects.toMatchObject({
     reasons: ['image-incompatible'],
   });
   expect(steps).toEqual([]);

@@ -7,8 +7,7 @@ import { recordsLocation, recordsOf } from '../provisioned/session/cluster-sessi
 import type { FailingAccount } from '../testing/failing-account.js';
 import { stateKey } from '../testing/recorded-session.js';
 import { createAccount, newest, nodes, positions, readNext, takeBackup } from '../testing/recovery-setup.js';
-import { abandonRestore } from './abandon-restore.js';
-import { restore } from './restore.js';
+import { abandonRestore, restore } from '../testing/backup-commands.js';
 import { timeId } from './upgrade-copies.js';
 
 const recover = ({ session }: FailingAccount, id?: string) =>

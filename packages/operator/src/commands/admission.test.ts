@@ -14,6 +14,9 @@ import {
   readVersions,
   runUntil,
 } from '../testing/unfinished-operations.js';
+import { callDefined } from '../testing/simulated-callers.js';
+import { execute } from './execute.js';
+import { repairCommand } from './repair/index.js';
 
 const prefix = 'moult/prod/consul/';
 
@@ -51,6 +54,24 @@ test.each([
   await interruptions['resize-cleanup'](operator);
   setCell(command, 'resize-cleanup', 'refused');
   expect(await operator.run(line)).toMatchObject({ exitCode: 4, reasons: ['resize-unfinished'] });
+});
+
+test.each([
+  ['upgrade', 'restore', false],
+  ['backup', 'restore', false],
+  ['read', 'restore', true],
+  ['upgrade', 'resize', false],
+  [['upgrade', 'grow-volumes'], 'restore', false],
+  [['upgrade', 'grow-volumes'], 'resize', true],
+  [['upgrade', 'resize'], 'resize', true],
+] as const)('a command that declares %j starts during a %s: %s', async (admission, kind, starts) => {
+  const operator = await createUpgradedCluster(3, 5);
+  await interruptions[kind](operator);
+  const runProvisioned = vi.fn(() => Promise.resolve());
+  const command = { ...repairCommand, admission, load: () => Promise.resolve({ runProvisioned }) };
+  const ended = await execute(command, {}, callDefined(operator)).catch((error: unknown) => error);
+  expect(ended).toMatchObject(starts ? { next: null } : { exitCode: 4 });
+  expect(runProvisioned).toHaveBeenCalledTimes(starts ? 1 : 0);
 });
 
 test.each([

@@ -5,7 +5,7 @@ import type { Frontend } from '../messages/frontend.js';
 import type { ClusterSession, CommandSession } from '../provisioned/session/cluster-session.js';
 import type { SessionOptions } from '../provisioned/session/open-session.js';
 import type { Confirm } from '../rollout/confirm-write-loss.js';
-import type { OperationCommand } from '../state/operation.js';
+import type { AdmissionRows } from '../state/operation.js';
 import type { LossOptions, RolloutOptions } from './api.js';
 
 /** How the command line names a cluster: `moult COMMAND ENV`, `RELEASE COMMAND`, or `moult cluster COMMAND NAME`. */
@@ -73,11 +73,10 @@ export interface Implementation<Request, Result> {
 
 /** A command on one cluster. */
 export interface Command<Request, Result = void> extends Declaration {
-  /**
-   * Its row in the admission table, which `execute` consults. Omit it if the command only reads, or if its row depends on the cluster's
-   * state, as that of `apply` does. Its session then cannot take the lease until the command has been admitted.
-   */
-  readonly admission?: (request: Request, cluster: { readonly isThrowaway: boolean }) => OperationCommand;
+  /** Its row in the admission table, which `execute` consults. `read` if it changes no existing cluster. */
+  readonly admission:
+    | AdmissionRows
+    | ((request: Request, cluster: { readonly isThrowaway: boolean }) => AdmissionRows);
   readonly load: () => Promise<Implementation<Request, Result>>;
 }
 

@@ -24,8 +24,10 @@ import {
 } from './command.js';
 import type { ChangeResult, NextStep } from './results.js';
 import { toFailure } from './to-failure.js';
-import { admitAdopted } from '../adopted/with-adopted-lease.js';
-import { admitSession } from '../provisioned/session/admit-session.js';
+import { createAdoptedScope } from '../adopted/with-adopted-lease.js';
+import { assignCommand } from '../provisioned/session/admit-session.js';
+import { describeOperation } from '../state/describe-operation.js';
+import { admitCommand } from '../state/with-operation.js';
 
 /** The caller of a command: the command line, a program or the rehearsal. */
 export interface Caller {
@@ -151,14 +153,21 @@ export async function admitAndRun<Request, Result>(
   cluster: OpenAdopted | OpenProvisioned,
   request: Request,
 ): Promise<Result> {
-  if ('account' in cluster) {
-    if (runAdopted === undefined) throw new Error(`${name} is not implemented.`);
-    if (admission !== undefined) await admitAdopted(cluster, admission(request, { isThrowaway: false }));
+  const isThrowaway = 'session' in cluster && cluster.session.lifetime.kind === 'throwaway';
+  const rows = typeof admission === 'function' ? admission(request, { isThrowaway }) : admission;
+  const [row, ...otherRows] = typeof rows === 'string' ? [rows] : rows;
+  if ('account' in cluster && runAdopted !== undefined) {
+    await admitCommand(createAdoptedScope(cluster.account, cluster.cluster, row), { otherRows });
     return runAdopted(cluster, request);
   }
-  if (runProvisioned === undefined) throw new Error(`${name} is not implemented.`);
-  const row = admission?.(request, { isThrowaway: cluster.session.lifetime.kind === 'throwaway' }) ?? 'read';
-  return runProvisioned({ ...cluster, session: await admitSession(cluster.session, row) }, request);
+  if ('account' in cluster || runProvisioned === undefined) throw new Error(`${name} is not implemented.`);
+  const session = assignCommand(cluster.session, row);
+  const { unfinished, resumed } = await admitCommand(session.operations, { otherRows });
+  // An admitted command meets a restore only while that is creating the cluster, which is still empty.
+  const restore = unfinished.find((one) => one.kind === 'restore' && !resumed.includes(one));
+  if (restore !== undefined)
+    session.say(`${describeOperation(restore)} To resume: ${session.hints.other('restore').text}`);
+  return runProvisioned({ ...cluster, session }, request);
 }
 
 function createAdoptedRefusal(command: Declaration, { definition, name }: LocatedAdopted): CommandFailed {

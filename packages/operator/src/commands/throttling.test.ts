@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { restore } from '../backup/restore.js';
+import { restore } from '../testing/backup-commands.js';
 import { backupsOf } from '../backup/stored-backups.js';
 import { secretsOf } from '../provisioned/session/cluster-session.js';
 import { readNextPasswords } from '../provisioned/session/next-passwords.js';

@@ -96,7 +96,7 @@ export function findBlocker(request: OperationRequest, all: readonly Operation[]
   return all.find((operation) => judgeCommand(request, operation, all) === 'refused');
 }
 
-/** The kinds of operation that can affect a command. It reads no other records, so that a damaged one blocks as little as possible. Pure. */
-export function listRelevantKinds(command: OperationCommand): readonly Operation['kind'][] {
-  return operationKinds.filter((_, at) => admissionTable[command][at] !== 'allowed');
+/** The kinds of operation that can affect all of a command's rows. It reads no other records, so that a damaged one blocks as little as possible. Pure. */
+export function listRelevantKinds(...rows: readonly OperationCommand[]): readonly Operation['kind'][] {
+  return operationKinds.filter((_, at) => rows.every((row) => admissionTable[row][at] !== 'allowed'));
 }

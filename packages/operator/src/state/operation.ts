@@ -82,11 +82,14 @@ export type OperationCommand =
   | 'move-data'
   | 'release';
 
+/** A command's row in the admission table, or the rows among which the cluster's state decides, the usual one first. */
+export type AdmissionRows = OperationCommand | readonly [OperationCommand, ...OperationCommand[]];
+
 /** A command that asks to run on a cluster. */
 export interface OperationRequest {
   readonly command: OperationCommand;
-  /** The release that the command belongs to. */
-  readonly release: string;
+  /** The release that the command belongs to. Omit if it continues a run to any target. */
+  readonly release?: string | undefined;
   /** The release that a rollback returns to. */
   readonly previous?: string | undefined;
   /** Whether the working tree's definition differs from the one that an unfinished change applies. */

@@ -1,4 +1,10 @@
-import { type Operation, type OperationOf, type OperationRequest, runOf } from './operation.js';
+import {
+  type Operation,
+  type OperationOf,
+  type OperationRequest,
+  runOf,
+  type UnfinishedRun,
+} from './operation.js';
 
 /** Whether a command may run while an operation is unfinished. `resumes`: it continues that operation. */
 export type Verdict = 'allowed' | 'resumes' | 'refused';
@@ -13,13 +19,17 @@ export interface Condition<Subject extends Operation = Operation> {
 /** A cell of the admission table. */
 export type Rule<Subject extends Operation = Operation> = Verdict | Condition<Subject>;
 
+function isOwnRelease({ record }: UnfinishedRun, { release = record.release }: OperationRequest): boolean {
+  return record.release === release;
+}
+
 /** A run is resumed only with its own target. Anything else would mix two changes. */
 export const ownRun: Condition = {
   says: 'Resumes a run to the same definition or release, and is refused during any other run.',
-  decide: (operation, { release, hasOtherDefinition }) => {
+  decide: (operation, request) => {
     const run = runOf(operation);
     if (run === null) return 'allowed';
-    return run.record.release === release && hasOtherDefinition !== true ? 'resumes' : 'refused';
+    return isOwnRelease(run, request) && request.hasOtherDefinition !== true ? 'resumes' : 'refused';
   },
 };
 
@@ -48,10 +58,10 @@ export const noRun: Condition = {
 /** Only a release that knows the run's target can execute it. */
 export const controls: Condition = {
   says: 'Continues the run, unless that goes to neither this release nor the previous one.',
-  decide: (operation, { release, previous }) => {
+  decide: (operation, request) => {
     const run = runOf(operation);
     if (run === null) return 'allowed';
-    return [release, previous].includes(run.record.release) ? 'resumes' : 'refused';
+    return isOwnRelease(run, request) || run.record.release === request.previous ? 'resumes' : 'refused';
   },
 };
 
@@ -64,8 +74,7 @@ export const ownBack: Condition = {
 /** A process that is executing a run must first stop at a safe point. */
 export const abortsIt: Condition<OperationOf<'repair' | 'upgrade'>> = {
   says: 'Aborts the run first. Refused while a process is executing it, and if it goes to another release.',
-  decide: ({ run }, { release }) =>
-    run.record.release === release && !run.hasRunner ? 'allowed' : 'refused',
+  decide: ({ run }, request) => (isOwnRelease(run, request) && !run.hasRunner ? 'allowed' : 'refused'),
 };
 
 /** A halted repair may be waiting for another node, which only a new plan can include. */

@@ -4,11 +4,11 @@ import { type HeldLease, withLease } from '../account/held-lease.js';
 import type { Interrupts } from '../messages/interrupts.js';
 import { runnerClock } from '../account/runner-clock.js';
 import type { CommandHints } from '../messages/command-hints.js';
-import { findBlocker, judgeCommand, listRelevantKinds } from './admit.js';
+import { judgeCommand, listRelevantKinds } from './admit.js';
 import type { RunRecords, ObservedRun } from './current-run.js';
 import { createRefusal } from './describe-operation.js';
 import { type LeaseName, openLease } from './lease.js';
-import type { Operation, OperationRequest } from './operation.js';
+import type { Operation, OperationCommand, OperationRequest } from './operation.js';
 import { type OperationSources, type ReadOptions, readUnfinished } from './unfinished.js';
 
 /** One command on one cluster. */
@@ -25,13 +25,20 @@ export interface Admission {
 }
 
 /**
- * Consults the admission table. It needs no lease, so its answer may be outdated after a prompt.
+ * Consults the admission table. It needs no lease, so its answer may be outdated after a prompt. `otherRows` are for a command whose row
+ * the cluster's state has yet to decide: an operation then refuses it only if it refuses every row.
  * @throws {CommandFailed} (4) if an unfinished operation refuses the command.
  */
-export async function admitCommand(scope: OperationScope, options: ReadOptions = {}): Promise<Admission> {
+export async function admitCommand(
+  scope: OperationScope,
+  { otherRows = [], ...options }: ReadOptions & { readonly otherRows?: readonly OperationCommand[] } = {},
+): Promise<Admission> {
   const { request } = scope;
-  const unfinished = await readUnfinished(scope, { kinds: listRelevantKinds(request.command), ...options });
-  const blocker = findBlocker(request, unfinished);
+  const rows = [request.command, ...otherRows];
+  const unfinished = await readUnfinished(scope, { kinds: listRelevantKinds(...rows), ...options });
+  const blocker = unfinished.find((operation) =>
+    rows.every((command) => judgeCommand({ ...request, command }, operation, unfinished) === 'refused'),
+  );
   // The advice must suit every unfinished operation, also those that do not affect this command.
   if (blocker !== undefined)
     throw createRefusal(blocker, scope, await readUnfinished(scope).catch(() => unfinished));

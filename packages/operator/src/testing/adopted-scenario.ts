@@ -1,7 +1,8 @@
 import type { Ports } from '@moult/rolling-upgrade';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import type { AdoptedSession } from '../adopted/adopted-target.js';
-import { type AdoptedOptions, readManagedAdopted, runRecordsOf } from '../adopted/managed-adopted.js';
+import { type AdoptedOptions, readManagedAdopted } from '../adopted/managed-adopted.js';
+import { runRecordsOf } from '../adopted/with-adopted-lease.js';
 import { journalOf } from '../state/current-run.js';
 import type { ManagedCluster } from '../rollout/managed-cluster.js';
 import { adoptedAccount } from './adopted-account.js';

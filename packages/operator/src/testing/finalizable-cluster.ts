@@ -1,7 +1,7 @@
 import { done, type MemberAnswer } from '@moult/rolling-upgrade';
 import type { Outcome, ObservedService } from '@moult/rolling-upgrade/internal';
 import type { Finalization } from '@moult/service';
-import { runRecordsOf } from '../adopted/managed-adopted.js';
+import { runRecordsOf } from '../adopted/with-adopted-lease.js';
 import type { Confirm } from '../rollout/confirm-write-loss.js';
 import { finalizeCluster } from '../rollout/finalize.js';
 import type { ManagedCluster, Runner } from '../rollout/managed-cluster.js';
@@ -11,6 +11,7 @@ import { adoptedTarget } from '../adopted/adopted-target.js';
 import { readFinalizations } from '../state/finalization-record.js';
 import { type AdoptedScenario, adoptedScenario, managedOf } from './adopted-scenario.js';
 import { adoptable } from './adopted-account.js';
+import type { AwsAnswers } from './aws-clients.js';
 import { toExitCode } from './to-exit-code.js';
 
 /** The part of the test service that a test controls. */
@@ -40,8 +41,8 @@ export interface FinalizableCluster extends AdoptedScenario {
 }
 
 /** Three nodes on the first version, with nothing to finalize. */
-export async function finalizableCluster(): Promise<FinalizableCluster> {
-  const world = await adoptedScenario('');
+export async function finalizableCluster(answers: AwsAnswers = {}): Promise<FinalizableCluster> {
+  const world = await adoptedScenario('', answers);
   const { scenario } = world;
   const { account, cluster, opened } = world.session;
   const service: TestService = {

@@ -5,7 +5,8 @@ import {
   type LoadInput,
   requireCapability,
 } from '@moult/service';
-import { restore, type RestoreRequest } from '../backup/restore.js';
+import { type RestoreRequest } from '../backup/restore.js';
+import { restore } from './backup-commands.js';
 import { type ClusterSession, secretsOf } from '../provisioned/session/cluster-session.js';
 import { FailingAccount } from './failing-account.js';
 import { newest, takeBackup } from './recovery-setup.js';

@@ -99,6 +99,13 @@ export const operationInvariants: readonly DataInvariant[] = [
         put: "given.enable(place, 'now')",
         test: [admission, 'admitted again under the lease'],
       },
+      {
+        rule: 'execute admits the row that a command declares',
+        file: `${operator}/commands/execute.ts`,
+        find: 'admitCommand(session.operations, { otherRows })',
+        put: 'admitCommand(session.operations, { kinds: [] })',
+        test: [admission, 'a command that declares'],
+      },
     ],
   },
   {

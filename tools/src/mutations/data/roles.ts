@@ -163,8 +163,8 @@ export const roleInvariants: readonly DataInvariant[] = [
       {
         rule: 'a switchover of an adopted cluster is admitted',
         file: `${command}/../execute.ts`,
-        find: 'await admitAdopted(',
-        put: 'void (',
+        find: 'await admitCommand(createAdoptedScope(',
+        put: 'void (createAdoptedScope(',
         test: [commandTests, 'during an unfinished run'],
       },
     ],

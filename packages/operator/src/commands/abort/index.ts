@@ -13,5 +13,6 @@ export const abortCommand: Command<RunControl> = {
   clusters: ['provisioned', 'adopted'],
   options: [becauseOption, unusedYesOption, noWritesOption],
   ...longChange,
+  admission: ['abort', 'abandon-run'],
   load: async () => (await import('../resume/control-run.js')).implementControl('abort'),
 };

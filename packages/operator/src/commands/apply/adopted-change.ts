@@ -1,7 +1,8 @@
 import { CommandFailed } from '@moult/service';
 import { checkImage } from '../../adopted/check-image.js';
 import { chooseAdoptedImage } from '../../adopted/choose-image.js';
-import { type AdoptedOptions, runRecordsOf } from '../../adopted/managed-adopted.js';
+import { type AdoptedOptions } from '../../adopted/managed-adopted.js';
+import { runRecordsOf } from '../../adopted/with-adopted-lease.js';
 import { type Adopted, withManagedAdopted } from '../../adopted/with-managed.js';
 import { removeRehearsalRecord, writeRehearsalRecord } from '../../definition/rehearsal-record.js';
 import { digestOf } from '../../definition/resolved.js';

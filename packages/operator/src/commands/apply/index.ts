@@ -32,5 +32,6 @@ export const applyCommand: Command<CommandRequest> = {
   ...longChange,
   scope: 'whole',
   definition: 'own',
+  admission: ['upgrade', 'create', 'resize', 'grow-volumes'],
   load: () => import('./run.js'),
 };

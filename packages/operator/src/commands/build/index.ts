@@ -22,5 +22,6 @@ export const buildCommand: Command<BuildOptions> = {
       says: 'address block with SSH access to the build instances; default: this machine',
     },
   ],
+  admission: 'read',
   load: () => import('./run.js'),
 };

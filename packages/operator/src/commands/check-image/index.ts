@@ -23,5 +23,6 @@ export const checkImageCommand: Command<CommandRequest> = {
   ],
   json: 'result',
   progress: 'events',
+  admission: 'read',
   load: () => import('./run.js'),
 };

@@ -18,5 +18,6 @@ export const connectCommand: Command<ConnectRequest, number> = {
   },
   options: [{ flags: '--ui', says: "open the service's web UI in a browser" }],
   interrupts: 'unsaid',
+  admission: 'read',
   load: () => import('./run.js'),
 };

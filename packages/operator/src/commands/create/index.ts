@@ -14,5 +14,6 @@ export const createCommand: Command<object, WithStepTexts<Created> | undefined> 
   json: 'document',
   progress: 'events',
   credentials: 'to-last',
+  admission: 'create',
   load: () => import('./run.js'),
 };

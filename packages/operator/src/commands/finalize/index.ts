@@ -14,6 +14,6 @@ export const finalizeCommand: Command<FinalizeOptions> = {
   json: 'result',
   progress: 'events',
   credentials: 'to-last',
-  admission: () => 'finalize',
+  admission: 'finalize',
   load: () => import('./run.js'),
 };

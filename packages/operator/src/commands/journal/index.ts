@@ -31,5 +31,6 @@ export const journalCommand: Command<CommandRequest, readonly Entry[]> = {
     { flags: '--follow', says: 'print new entries until the run ends' },
     { flags: '--json', says: 'print each entry as a line of JSON' },
   ],
+  admission: 'read',
   load: () => import('./run.js'),
 };

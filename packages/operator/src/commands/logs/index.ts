@@ -20,5 +20,6 @@ export const logsCommand: Command<CommandRequest> = {
     { flags: '--exclude <program>', says: "omit this program's lines" },
   ],
   interrupts: 'unsaid',
+  admission: 'read',
   load: () => import('./run.js'),
 };

@@ -9,5 +9,6 @@ export const outputsCommand: Command<object, Outputs> = {
   clusters: ['provisioned'],
   options: [],
   json: 'document',
+  admission: 'read',
   load: () => import('./run.js'),
 };

@@ -11,5 +11,6 @@ export const pauseCommand: Command<RunControl> = {
   clusters: ['provisioned', 'adopted'],
   options: [becauseOption, unusedYesOption],
   json: 'result',
+  admission: 'pause',
   load: async () => (await import('../resume/control-run.js')).implementControl('pause'),
 };

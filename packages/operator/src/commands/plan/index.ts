@@ -40,5 +40,6 @@ export const planCommand: Command<CommandRequest, PlanWithBasis> = {
   scope: 'whole',
   definition: 'own',
   checks: 'required',
+  admission: 'plan',
   load: () => import('./run.js'),
 };

@@ -47,5 +47,6 @@ export const policyCommand: Command<CommandRequest, PolicyDocument> = {
   ],
   json: 'always',
   scope: 'whole',
+  admission: 'read',
   load: () => import('./run.js'),
 };

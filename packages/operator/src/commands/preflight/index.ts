@@ -11,5 +11,6 @@ export const preflightCommand: Command<object, readonly Finding[]> = {
   options: [],
   json: 'document',
   scope: 'whole',
+  admission: 'read',
   load: () => import('./run.js'),
 };

@@ -19,6 +19,6 @@ export const releaseCommand: Command<CommandRequest> = {
     unusedYesOption,
   ],
   json: 'result',
-  admission: () => 'release',
+  admission: 'release',
   load: () => import('./run.js'),
 };

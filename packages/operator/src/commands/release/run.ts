@@ -11,13 +11,12 @@ import {
 import { listRecords } from '../../state/records.js';
 import type { Account } from '../../adopted/cluster/account.js';
 import type { AdoptedCluster } from '../../adopted/cluster/record.js';
-import { runRecordsOf } from '../../adopted/managed-adopted.js';
 import { leaveSnapshots } from '../../adopted/old-snapshots.js';
 import { rememberRoots } from '../../adopted/remembered-roots.js';
 import { undoLines } from '../../messages/describe-run-end.js';
 import { removeSentinels } from '../../adopted/sentinels.js';
 import { resumeGroups } from '../../adopted/suspended-groups.js';
-import { withAdoptedLease } from '../../adopted/with-adopted-lease.js';
+import { runRecordsOf, withAdoptedLease } from '../../adopted/with-adopted-lease.js';
 import type { CommandRequest } from './index.js';
 import type { Adopted } from '../../adopted/with-managed.js';
 

@@ -1,3 +1,4 @@
+import type { AdmissionRows } from '../../state/operation.js';
 import type { RenewalMode } from '../api.js';
 import type { Command, RunOptions } from '../command.js';
 import { rolloutOptions, unusedYesOption, longChange } from '../options.js';
@@ -29,6 +30,19 @@ export const renewalModes: readonly (readonly [RenewalFlag, RenewalMode])[] = [
   ['resetLogins', 'reset-logins'],
 ];
 
+/** The mode of a request. Pure. */
+export function selectMode(request: CommandRequest): RenewalMode {
+  return renewalModes.find(([flag]) => request[flag] === true)?.[1] ?? 'renew';
+}
+
+/** Two modes replace expired certificates instead of rotating, if there are any. */
+const rowsByMode: Readonly<Partial<Record<RenewalMode, AdmissionRows>>> = {
+  renew: ['rotate', 'replace-expired'],
+  'applications-ready': ['rotate', 'replace-expired'],
+  passwords: 'rotate-passwords',
+  'reset-logins': 'reset-logins',
+};
+
 /** The command `renew-certificates`. */
 export const renewCertificatesCommand: Command<CommandRequest> = {
   name: 'renew-certificates',
@@ -57,5 +71,6 @@ export const renewCertificatesCommand: Command<CommandRequest> = {
     unusedYesOption,
   ],
   ...longChange,
+  admission: (request) => rowsByMode[selectMode(request)] ?? 'rotate',
   load: () => import('./run.js'),
 };

@@ -11,7 +11,6 @@ import {
 } from '../../provisioned/session/cluster-session.js';
 import { openObservedCluster } from '../../provisioned/rollout/open-run.js';
 import { openSsh } from '../../provisioned/rollout/open-ssh.js';
-import { admitSession } from '../../provisioned/session/admit-session.js';
 import { accessContext } from '../../provisioned/session/cluster-secrets.js';
 import {
   clearNextPasswords,
@@ -31,8 +30,7 @@ const observationsAfter = 30;
  * Rotates and stores the passwords of the users that Moult created. Replaces no node. Holds the lease, because a run in progress authenticates with the
  * old passwords. Running it again resumes it.
  */
-export async function renewPasswords(given: ClusterSession): Promise<void> {
-  const from = await admitSession(given, 'rotate-passwords');
+export async function renewPasswords(from: CommandSession): Promise<void> {
   const { service, name } = from.release;
   const rotation = service.provisioning?.passwords;
   if (rotation !== undefined) return rotateNodePasswords(from, rotation);

@@ -7,7 +7,7 @@ import { etcd } from '@moult/etcd-probe/service';
 import { postgres } from '@moult/postgres-probe/service';
 import { requireCapability, type RotationContext, type ServiceDefinition } from '@moult/service';
 import { expect, test, vi } from 'vitest';
-import { restore } from '../../backup/restore.js';
+import { restore } from '../../testing/backup-commands.js';
 import { BackupAccount } from '../../testing/backup-account.js';
 import { createAccount, newest, positions, readNext } from '../../testing/recovery-setup.js';
 import { description } from '../../testing/test-session.js';

@@ -3,13 +3,12 @@ import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, type LoginSupport, poll } from '@moult/service';
 import { openObservedCluster } from '../../provisioned/rollout/open-run.js';
 import { openSsh } from '../../provisioned/rollout/open-ssh.js';
-import { admitSession } from '../../provisioned/session/admit-session.js';
 import { accessContext } from '../../provisioned/session/cluster-secrets.js';
 import {
   type LeasedSession,
   secretsOf,
   type AccountSession,
-  type ClusterSession,
+  type CommandSession,
 } from '../../provisioned/session/cluster-session.js';
 import { withClusterLease } from '../../provisioned/stack/with-cluster-lease.js';
 import { type TestedLogin, testLogins } from '../../provisioned/rollout/test-logins.js';
@@ -19,8 +18,7 @@ import { requireStack } from '../../provisioned/session/require-stack.js';
 const acceptWait = { everyMs: 2_000, deadlineMs: 120_000 } as const;
 
 /** Makes the members accept the stored passwords and tokens again. It changes no stored secret, so it can be repeated at any time. */
-export async function resetLogins(given: ClusterSession): Promise<void> {
-  const session = await admitSession(given, 'reset-logins');
+export async function resetLogins(session: CommandSession): Promise<void> {
   const { service, name } = session.release;
   const support = service.provisioning?.logins;
   if (support === undefined)

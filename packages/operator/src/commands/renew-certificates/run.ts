@@ -18,7 +18,7 @@ import { replaceExpired } from './replace-expired.js';
 import { rollOut } from '../../rollout/upgrade.js';
 import { admitSession } from '../../provisioned/session/admit-session.js';
 import { resetLogins } from './reset-logins.js';
-import { type CommandRequest, renewalModes } from './index.js';
+import { type CommandRequest, selectMode } from './index.js';
 import type { RenewalMode } from '../api.js';
 import type { OpenProvisioned } from '../command.js';
 
@@ -30,10 +30,10 @@ type StagedMode = Exclude<RenewalMode, 'passwords' | 'reset-logins'>;
  * Running it again resumes it.
  */
 export async function runProvisioned(
-  { session }: Pick<OpenProvisioned, 'session'>,
+  { session }: Pick<OpenProvisioned<CommandSession>, 'session'>,
   request: CommandRequest,
 ): Promise<void> {
-  const [, what = 'renew'] = renewalModes.find(([flag]) => request[flag] === true) ?? [];
+  const what = selectMode(request);
   const { removeAgents: deadAgents = [] } = request;
   await session.login();
   if (deadAgents.length > 0) await removeAgents(await admitSession(session, 'rotate'), deadAgents);

@@ -11,6 +11,6 @@ export const repairCommand: Command<RunOptions> = {
   spellings: ['defined'],
   options: [...rolloutOptions, unusedYesOption],
   ...longChange,
-  admission: () => 'create',
+  admission: 'create',
   load: () => import('./run.js'),
 };

@@ -22,6 +22,6 @@ export const replaceCommand: Command<CommandRequest> = {
     ...rolloutOptions,
   ],
   ...longChange,
-  definition: 'own',
+  admission: 'replace',
   load: () => import('./run.js'),
 };

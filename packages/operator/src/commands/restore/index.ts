@@ -37,6 +37,6 @@ export const restoreCommand: Command<CommandRequest> = {
   ],
   ...longChange,
   scope: 'whole',
-  definition: 'own',
+  admission: ({ abandon }) => (abandon === true ? 'abandon-restore' : 'restore'),
   load: () => import('./run.js'),
 };

@@ -1,6 +1,5 @@
 import { createOldImageRefusal } from '../../backup/point-in-time.js';
-import { assignCommand } from '../../provisioned/session/admit-session.js';
-import type { ClusterSession } from '../../provisioned/session/cluster-session.js';
+import type { CommandSession } from '../../provisioned/session/cluster-session.js';
 import type { DefinedCluster } from '../../locate/defined-cluster.js';
 import { applyChange } from '../apply/plan-and-apply.js';
 import { readProvisionedChange } from '../apply/provisioned-change.js';
@@ -17,37 +16,36 @@ import type { CommandRequest } from './index.js';
 
 /** Restores a backup or a point in time, recovers from a survivor, or abandons an unfinished restore. */
 export async function runProvisioned(
-  { definition, session, confirm }: OpenProvisioned,
+  { definition, session, confirm }: OpenProvisioned<CommandSession>,
   { id, from, to, fromSurvivor, abandon }: CommandRequest,
 ): Promise<void> {
   const request = { id, from, to, fromSurvivor, confirm };
   // Only the restore of a backup may create the cluster, for which it needs the working tree's definition.
   if (definition !== null && abandon !== true && fromSurvivor !== true)
     return restoreDefined(definition, session, request);
-  const running = definition === null ? session : await loadRecordedSession(definition, session);
-  return abandon === true ? abandonRestore(running) : restore(running, request);
+  return abandon === true ? abandonRestore(session) : restore(session, request);
 }
 
 /** Restores a cluster with the definition that it runs. If it has no instances, it is first created from the working tree's definition. */
 export async function restoreDefined(
   cluster: DefinedCluster,
-  opened: ClusterSession,
+  opened: CommandSession,
   request: Omit<RestoreRequest, 'creator'>,
 ): Promise<void> {
   const creator: RestoreRequest['creator'] = async () => {
     requireCopySupport(cluster, request);
     const to = await resolveWantedDeployment(cluster, opened);
-    const target: ClusterSession = { ...opened, isRestoreTarget: true };
+    const target: CommandSession = { ...opened, recorded: undefined, isRestoreTarget: true };
     return {
       session: deployedSession(cluster, target, { to, from: null }),
       // Skips the confirmation prompt of `apply`, because the user's confirmation of the restore covered creating the cluster.
       create: async () =>
-        applyChange(await readProvisionedChange(cluster, assignCommand(target, 'restore')), {
+        applyChange(await readProvisionedChange(cluster, target), {
           confirm: () => Promise.resolve(true),
         }),
     };
   };
-  await restore(await loadRecordedSession(cluster, opened), { ...request, creator });
+  await restore(opened, { ...request, creator });
   // A backup brings its own cluster settings.
   return applyClusterSettings(await loadRecordedSession(cluster, opened), 'exempt');
 }

@@ -34,5 +34,6 @@ export const resumeCommand: Command<RunControl> = {
     noWritesOption,
   ],
   ...longChange,
+  admission: 'resume',
   load: async () => (await import('./control-run.js')).implementControl('resume'),
 };

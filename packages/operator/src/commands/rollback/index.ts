@@ -33,6 +33,6 @@ export const rollbackCommand: Command<CommandRequest> = {
     ...rolloutOptions,
   ],
   ...longChange,
-  definition: 'own',
+  admission: 'rollback',
   load: () => import('./run.js'),
 };

@@ -18,5 +18,6 @@ export const sshCommand: Command<CommandRequest, number> = {
   operands: { key: 'words', are: '<node-and-command...>', says: 'a node, and optionally a command after --' },
   options: [{ flags: '-t, --tty', says: 'give the command a terminal' }],
   interrupts: 'unsaid',
+  admission: 'read',
   load: () => import('./run.js'),
 };

@@ -9,5 +9,6 @@ export const statusCommand: Command<object, StatusResult> = {
   clusters: ['provisioned', 'adopted'],
   options: [],
   json: 'document',
+  admission: 'read',
   load: () => import('./run.js'),
 };

@@ -17,5 +17,6 @@ export const sweepCommand: Command<CommandRequest, readonly SweptEnvironment[]> 
   options: [{ flags: '--dry-run', says: 'list what would be removed' }, unusedYesOption],
   json: 'document',
   environment: 'throwaway',
+  admission: 'read',
   load: () => import('./run.js'),
 };

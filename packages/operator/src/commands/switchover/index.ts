@@ -21,6 +21,6 @@ export const switchoverCommand: Command<CommandRequest, LeaderChange> = {
   json: 'result',
   progress: 'events',
   credentials: 'to-last',
-  admission: () => 'switchover',
+  admission: 'switchover',
   load: () => import('./run.js'),
 };

@@ -14,5 +14,6 @@ export const testCreateCommand: Command<ThrowawayOptions> = {
   progress: 'events',
   environment: 'throwaway',
   credentials: 'to-last',
+  admission: 'read',
   load: () => import('./run.js'),
 };

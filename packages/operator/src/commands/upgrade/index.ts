@@ -27,5 +27,6 @@ export const upgradeCommand: Command<CommandRequest> = {
   options: [imageOption, serviceVersionOption, noBackupOption, ...rolloutOptions, unusedYesOption],
   ...longChange,
   checks: 'required',
+  admission: 'upgrade',
   load: () => import('./run.js'),
 };

@@ -2,7 +2,7 @@ import { done } from '@moult/rolling-upgrade';
 import type { RestoreContext } from '@moult/service';
 import { expect, test, vi } from 'vitest';
 import * as content from '../../backup/backup-content.js';
-import { restore } from '../../backup/restore.js';
+import { restore } from '../../testing/backup-commands.js';
 import { listRecords } from '../../state/records.js';
 import { onAbort } from '../../messages/interrupts.js';
 import * as terraform from '../rollout/apply-stack.js';

@@ -11,7 +11,6 @@ import { applyStackWithSecrets } from './apply-stack.js';
 import { type CreationTime, creationTimeLine, TimeSplit } from './creation-time.js';
 import { finishCreation } from './finish-creation.js';
 import type { ClusterSummary } from './summary.js';
-import { sayEmptyCluster } from '../session/admit-session.js';
 import type { StackRequest } from '../stack/stack-request.js';
 
 /** The result of `create --json`. */
@@ -38,7 +37,6 @@ export async function create(
   const action = await decideAction('create', read);
   const { cluster } = action;
   const session = { ...given, operations: cluster.scope };
-  sayEmptyCluster(given, action.unfinished);
   if (action.kind === 'resume') {
     await resumeRun(cluster, action.record);
     return created;

@@ -1,6 +1,5 @@
 import { listClusterInstances } from '@moult/aws/internal';
-import { describeOperation } from '../../state/describe-operation.js';
-import type { Operation, OperationCommand, OperationOf, OperationRequest } from '../../state/operation.js';
+import type { OperationCommand, OperationOf, OperationRequest } from '../../state/operation.js';
 import { admitCommand, type OperationScope } from '../../state/with-operation.js';
 import { memoize } from '../../account/memoize.js';
 import {
@@ -28,15 +27,8 @@ export async function admitSession(
   facts: CommandFacts = {},
 ): Promise<CommandSession> {
   const session = assignCommand(given, command, facts);
-  sayEmptyCluster(given, (await admitCommand(session.operations)).unfinished);
+  await admitCommand(session.operations);
   return session;
-}
-
-/** Tells a command that it works on a cluster which a restore has yet to load. One that another command has called says nothing. */
-export function sayEmptyCluster(session: ClusterSession, unfinished: readonly Operation[]): void {
-  const restore = unfinished.find((one) => one.kind === 'restore' && one.entry.stage === 'create');
-  if (restore !== undefined && !('operations' in session))
-    session.say(`${describeOperation(restore)} To resume: ${session.hints.other('restore').text}`);
 }
 
 /** Returns the session of a command, without reading anything. The command is checked when it takes the lease. */

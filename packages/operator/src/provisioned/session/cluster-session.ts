@@ -27,7 +27,7 @@ export interface AccountSession extends Reporter {
   readonly config: Config;
   readonly release: DesiredDeployment;
   /** Both recorded definitions. After an abort, Terraform has applied another one than `release`. */
-  readonly recorded?: readonly DesiredDeployment[];
+  readonly recorded?: readonly DesiredDeployment[] | undefined;
   /** Whether the environment's definition requires a rehearsal, which makes it production. */
   readonly requireRehearsal?: boolean;
   readonly cloud: CloudAccess;

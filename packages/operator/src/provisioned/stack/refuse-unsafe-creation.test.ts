@@ -3,6 +3,7 @@ import { CommandFailed, requireCapability } from '@moult/service';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import * as volumes from '../../backup/discard-volumes.js';
 import * as restores from '../../backup/restore.js';
+import { restore } from '../../testing/backup-commands.js';
 import * as changes from '../../commands/apply/provisioned-change.js';
 import { deployedSession } from '../../locate/recorded-sessions.js';
 import { createDecline } from '../../messages/outcome.js';
@@ -105,9 +106,6 @@ test("a restore marks the session in which it creates a release's cluster", asyn
   const create = vi.spyOn(creation, 'create').mockRejectedValue(createDecline());
   vi.spyOn(volumes, 'replaceVolumes').mockResolvedValue();
   onTestFinished(() => void vi.restoreAllMocks());
-  await toExitCode(
-    account.session,
-    restores.restore(account.session, { id: undefined, from: undefined, confirm }),
-  );
+  await toExitCode(account.session, restore(account.session, { id: undefined, from: undefined, confirm }));
   expect(create.mock.calls.map(([{ isRestoreTarget }]) => isRestoreTarget)).toEqual([true]);
 });

@@ -138,6 +138,11 @@ export class SimulatedAccount {
         }));
         return { Reservations: [{ Instances }] };
       },
+      TerminateInstancesCommand: ({ InstanceIds }: { InstanceIds: string[] }) => {
+        for (const machine of machines.values())
+          if (InstanceIds.includes(machine.id)) machine.state = 'terminated';
+        return {};
+      },
       DescribeVolumesCommand: ({ Filters = [] }: { Filters?: VolumeFilter[] }) => ({
         Volumes: [...disks.values()]
           .filter((disk) => Filters.every((filter) => matchesVolume(filter, disk)))
@@ -171,8 +176,10 @@ export class SimulatedAccount {
 
   #fakeConnections(): void {
     const run = (): Promise<object> => Promise.resolve({ code: 0, stdout: '', stderr: '' });
+    const forward = (): Promise<object> => Promise.resolve({});
+    const secrets = (): Promise<ReadonlyMap<string, string>> => Promise.resolve(new Map());
     const open = (ports: Ports, { nodes }: ClusterDescription): never => {
-      const reach = { nodes: nodes.map(({ name }) => name), run };
+      const reach = { nodes: nodes.map(({ name }) => name), run, forward, secrets };
       return {
         ports,
         observationPorts: ports,

@@ -1,3 +1,4 @@
+import type { ServiceDefinition } from '@moult/service';
 import { onTestFinished, vi } from 'vitest';
 import type { Frontend } from '../messages/frontend.js';
 import { createTestFrontend } from './test-frontend.js';
@@ -36,8 +37,8 @@ export function callDefined(operator: SimulatedOperator): Caller {
   return operator.createCaller();
 }
 
-/** The caller of the commands of `infra-vN`, on a simulated cluster of `infra-v1`. */
-export function callRelease(version: string): Caller {
+/** The caller of the commands of `infra-vN`, on a simulated cluster of `infra-v1`. `capabilities` are added to its service. */
+export function callRelease(version: string, capabilities: Partial<ServiceDefinition> = {}): Caller {
   const releases = new SimulatedReleases({
     seed: 1,
     nodes: 3,
@@ -52,7 +53,8 @@ export function callRelease(version: string): Caller {
   vi.spyOn(sessions, 'openSession').mockImplementation((options) =>
     Promise.resolve({ ...session, ...options, ...dispose }),
   );
-  const release = releases.buildRelease(version);
+  const built = releases.buildRelease(version);
+  const release = { ...built, service: { ...built.service, ...capabilities } };
   const config = { ...session.config, strategy: 'swap', settings: simulatedSettings } as const;
   const located: LocatedCluster = {
     kind: 'provisioned',

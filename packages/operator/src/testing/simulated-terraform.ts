@@ -43,6 +43,8 @@ export class SimulatedTerraform {
       plan: () => Promise.resolve({ changes: [...this.#plan(spec), ...this.#planVolumes()], outputs: [] }),
       explained: (plan: object) => Promise.resolve(plan),
       apply: () => Promise.resolve(spec).then((applied) => this.#apply(applied)),
+      forget: () => Promise.resolve(),
+      destroy: () => Promise.resolve(void this.#account.store.objects.delete(stateKey)),
       [Symbol.asyncDispose]: () => Promise.resolve(),
     };
   }

@@ -4,7 +4,7 @@ import {
   type AccountSession,
   type ClusterSession,
 } from '../provisioned/session/cluster-session.js';
-import { chooseBackup } from './choose-backup.js';
+import { findSource } from './choose-backup.js';
 import type { RestoreJob } from './restore-data.js';
 
 type Backup = Pick<RestoreJob, 'manifest' | 'saved'>;
@@ -37,9 +37,9 @@ export async function presetPlacement(session: AccountSession, backup: Backup): 
 /** Like {@link presetPlacement}, for a caller that creates the cluster itself before it restores this backup. */
 export async function prepareForBackup(
   session: ClusterSession,
-  { id, environment: from }: { readonly id: string; readonly environment: string },
+  backup: { readonly id: string; readonly environment: string },
 ): Promise<void> {
   if (session.release.service.backup?.initialSize === undefined) return;
-  const chosen = await chooseBackup(session, { id, from }, null);
+  const chosen = await findSource(session, backup);
   await presetPlacement(session, { ...chosen, ...(await chosen.read()) });
 }

@@ -14,7 +14,7 @@ import {
   type ClusterSession,
 } from '../provisioned/session/cluster-session.js';
 import type { LeasedSession } from '../provisioned/stack/with-cluster-lease.js';
-import { createSourceRefusal } from './other-restore.js';
+import { createRefusal } from '../state/describe-operation.js';
 import { chooseLoader, type RestoreJob } from './restore-data.js';
 import { type InstanceRules, provideInstances } from './restore-instances.js';
 import { RestoreNodes } from './restore-nodes.js';
@@ -50,7 +50,8 @@ export async function runRestore(leased: LeasedSession, run: RestoreRun): Promis
   for (let losses = 0; ; losses += 1) {
     // Reads the restore's state again under the lease, because another command may have run since the confirmation prompt.
     const entry = await readUnfinishedRestore(recordsOf(session));
-    if (entry !== null && entry.restore !== restore) throw createSourceRefusal(session, entry);
+    if (entry !== null && entry.restore !== restore)
+      throw createRefusal({ kind: 'restore', entry }, session.operations);
     await using nodes = new RestoreNodes(leased, target, run);
     try {
       await provideInstances(nodes, run);

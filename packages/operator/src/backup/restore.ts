@@ -30,7 +30,7 @@ import { replaceVolumes } from './discard-volumes.js';
 import { sayArchiveDowntime, sayDowntime } from './downtime-estimate.js';
 import { presetPlacement, refuseOtherPlacement } from './initial-size.js';
 import { needsReset, previewKept } from './online-data.js';
-import { createSourceRefusal } from './other-restore.js';
+import { createRefusal } from '../state/describe-operation.js';
 import { parsePointInTime } from './point-in-time.js';
 import { checkCertificates, checkCredentials } from './restore-checks.js';
 import type { RestoreJob } from './restore-data.js';
@@ -81,7 +81,8 @@ export async function restore(session: CommandSession, given: RestoreRequest): P
   if (fromSurvivor === true) return recoverFromSurvivor(session, { node: id, confirm });
   const unfinished = await readUnfinishedRestore(recordsOf(session));
   if (unfinished?.recovery === undefined) return restoreBackup(session, request, unfinished);
-  if (id !== undefined || from !== undefined) throw createSourceRefusal(session, unfinished);
+  if (id !== undefined || from !== undefined)
+    throw createRefusal({ kind: 'restore', entry: unfinished }, session.operations);
   return recoverFromSurvivor(session, { node: undefined, confirm });
 }
 

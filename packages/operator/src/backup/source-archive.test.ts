@@ -3,7 +3,7 @@ import { allows, type PolicyDocument } from '@moult/aws/internal';
 import { type ArchiveSupport, type BackupSupport, requireCapability } from '@moult/service';
 import { expect, test, vi } from 'vitest';
 import { admitStep } from '../testing/run-commands.js';
-import { restoreDefined } from '../commands/restore/run.js';
+import { runProvisioned } from '../commands/restore/run.js';
 import { recordLoginEvent } from '../provisioned/logins/login-journal.js';
 import { archiveKey, openBackupKeys } from '../provisioned/stack/archive.js';
 import { ArchiveAccount } from '../testing/archive-account.js';
@@ -85,7 +85,8 @@ test('a copy is not created from a pinned image that cannot read its source', as
   account.running = 0;
   const pinned = { imageId: 'ami-1', guestScripts: {} };
   const cluster = { environment: 'prod', service: session.release.service, hints: session.hints, pinned };
-  await expect(restoreDefined(cluster as never, admitStep(session), request)).rejects.toMatchObject({
+  const opened = { definition: cluster, session: admitStep(session), confirm: request.confirm };
+  await expect(runProvisioned(opened as never, request)).rejects.toMatchObject({
     reasons: ['image-incompatible'],
   });
   expect(steps).toEqual([]);

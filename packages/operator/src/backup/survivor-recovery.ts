@@ -21,7 +21,6 @@ import {
   recordsOf,
   type CommandSession,
   type AccountSession,
-  type ClusterSession,
 } from '../provisioned/session/cluster-session.js';
 import { defaults } from '../provisioned/session/resolve-settings.js';
 import { type LeasedSession, withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
@@ -29,7 +28,7 @@ import { observeCurrentRun } from '../state/current-run.js';
 import { readRestoreBlocker, readUnfinishedRestore } from '../state/restore-record.js';
 import { createDecline } from '../messages/outcome.js';
 import { openSsh, readRunningStack } from './cluster-state.js';
-import { createSourceRefusal } from './other-restore.js';
+import { createRefusal } from '../state/describe-operation.js';
 import { checkCertificates, checkCredentials } from './restore-checks.js';
 import type { RestoreNodes } from './restore-nodes.js';
 import { sayConsequences, sayServiceSteps } from './restore-notices.js';
@@ -88,7 +87,7 @@ export async function recoverFromSurvivor(session: CommandSession, request: Reco
 }
 
 /** Unlike the restore of a backup, a recovery keeps the volumes of a cluster without instances. */
-async function requireStack(session: ClusterSession): Promise<ClusterDescription> {
+async function requireStack(session: CommandSession): Promise<ClusterDescription> {
   const { stack } = await readProvisioned(session);
   if (stack === null && (await readUnfinishedRestore(recordsOf(session))) !== null) {
     const because =
@@ -162,14 +161,14 @@ function listCandidates({ named, survivors }: SurvivorRecovery): readonly string
 }
 
 function resumeRecovery(
-  session: ClusterSession,
+  session: CommandSession,
   entry: RestoreEntry,
   node: string | undefined,
 ): SurvivorRecovery {
   const { recovery = { survivors: [] } } = entry;
   if (node === undefined || node === recovery.source?.node) return recovery;
   // Safety rule: the source is fixed once loading has begun, because the other survivors' data may be gone.
-  if (entry.stage !== 'prepare') throw createSourceRefusal(session, entry);
+  if (entry.stage !== 'prepare') throw createRefusal({ kind: 'restore', entry }, session.operations);
   return { survivors: recovery.survivors, named: node };
 }
 
@@ -180,11 +179,11 @@ async function identifyHistory(session: AccountSession): Promise<string> {
 }
 
 /** The recovery to resume, or null. One that was abandoned while it loaded continues with its source. */
-async function findResumed(session: ClusterSession): Promise<RestoreEntry | null> {
+async function findResumed(session: CommandSession): Promise<RestoreEntry | null> {
   const entry = await readRestoreBlocker(recordsOf(session));
   if (entry === null) return null;
   // Safety rule: the members of a partly loaded restore have different histories, so their log positions cannot be compared.
-  if (entry.recovery === undefined) throw createSourceRefusal(session, entry);
+  if (entry.recovery === undefined) throw createRefusal({ kind: 'restore', entry }, session.operations);
   return entry.stage === 'abandoned' ? { ...entry, stage: 'load' } : entry;
 }
 

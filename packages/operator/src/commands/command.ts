@@ -2,7 +2,11 @@ import type { Adopted } from '../adopted/with-managed.js';
 import type { DefinedCluster } from '../locate/defined-cluster.js';
 import type { LocatedCluster, StartTraits } from '../locate/located-cluster.js';
 import type { Frontend } from '../messages/frontend.js';
-import type { ClusterSession, CommandSession } from '../provisioned/session/cluster-session.js';
+import type {
+  ClusterSession,
+  CommandSession,
+  MemberSession,
+} from '../provisioned/session/cluster-session.js';
 import type { SessionOptions } from '../provisioned/session/open-session.js';
 import type { Confirm } from '../rollout/confirm-write-loss.js';
 import type { AdmissionRows } from '../state/operation.js';
@@ -56,7 +60,7 @@ export interface Declaration extends StartTraits {
 }
 
 /** The functions of a command. Each returns the command's result, or rejects with `CommandFailed` or `CommandStopped`. */
-export interface Implementation<Request, Result> {
+export interface Implementation<Request, Result, Session = CommandSession> {
   /** Throws if the request is invalid. It is called before anything is read. */
   readonly checkRequest?: (request: Request) => unknown;
   /** Runs a request that needs only the definition. Returns undefined if it needs the cluster. */
@@ -67,18 +71,26 @@ export interface Implementation<Request, Result> {
   ) => Promise<Result> | undefined;
   /** Replaces `runProvisioned` in a command that needs no existing cluster. */
   readonly runInAccount?: (options: SessionOptions, request: Request) => Promise<Result>;
-  readonly runProvisioned?: (cluster: OpenProvisioned<CommandSession>, request: Request) => Promise<Result>;
+  readonly runProvisioned?: (cluster: OpenProvisioned<Session>, request: Request) => Promise<Result>;
   readonly runAdopted?: (cluster: OpenAdopted, request: Request) => Promise<Result>;
 }
 
-/** A command on one cluster. */
-export interface Command<Request, Result = void> extends Declaration {
-  /** Its row in the admission table, which `execute` consults. `read` if it changes no existing cluster. */
+/** A command that changes no existing cluster. Its session cannot take the lease. */
+interface ReadCommand<Request, Result> extends Declaration {
+  readonly admission: 'read';
+  readonly load: () => Promise<Implementation<Request, Result, MemberSession>>;
+}
+
+interface ChangeCommand<Request, Result> extends Declaration {
+  /** Its row in the admission table, which `execute` consults. */
   readonly admission:
-    | AdmissionRows
+    | Exclude<AdmissionRows, 'read'>
     | ((request: Request, cluster: { readonly isThrowaway: boolean }) => AdmissionRows);
   readonly load: () => Promise<Implementation<Request, Result>>;
 }
+
+/** A command on one cluster. */
+export type Command<Request, Result = void> = ChangeCommand<Request, Result> | ReadCommand<Request, Result>;
 
 /** A command of the catalogue, whatever its request and result. */
 export type ClusterCommand = Command<never, unknown>;

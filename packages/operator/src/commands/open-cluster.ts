@@ -4,7 +4,9 @@ import { withSavedRoute } from '../adopted/cluster/saved-route.js';
 import type { Adopted } from '../adopted/with-managed.js';
 import { requireAdoptedAs } from './apply/adopted-change.js';
 import { withChecksOf, withDefinedChecks } from '../locate/adopted-guard.js';
-import { prepareSession } from './prepare-session.js';
+import { type DefinedCluster, requireAccount } from '../locate/defined-cluster.js';
+import { loadRecordedSession } from '../locate/recorded-sessions.js';
+import { rollBackDefined } from './rollback/run.js';
 import type { Frontend } from '../messages/frontend.js';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 import { type SessionOptions, openSession } from '../provisioned/session/open-session.js';
@@ -54,6 +56,25 @@ export function withProvisioned<Value>(
       acceptedDowntime: run.acceptDowntime,
     });
   });
+}
+
+/**
+ * Checks the account of a new session, and adds the rollback that an alarm triggers. With `recorded`, the session gets the definition
+ * that the environment runs.
+ * @throws {CommandFailed} (4) in another account than the environment's.
+ */
+export async function prepareSession(
+  cluster: DefinedCluster,
+  opened: ClusterSession,
+  definition: 'own' | 'recorded',
+): Promise<ClusterSession> {
+  requireAccount(cluster, opened.account);
+  const rollBack: ClusterSession['rollBack'] = ({ writes = 'left', report = 'off' }) =>
+    rollBackDefined(cluster, { ...opened, writes, report }, () => Promise.resolve(false));
+  return {
+    ...(definition === 'recorded' ? await loadRecordedSession(cluster, opened) : opened),
+    rollBack,
+  };
 }
 
 /** Runs `work` with the account and the record of an adopted cluster. */

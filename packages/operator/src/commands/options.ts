@@ -71,15 +71,27 @@ export const serviceVersionOption: OptionDeclaration = {
   spellings: ['adopted'],
 };
 
-/** Keeps a throwaway environment for inspection. */
-export const keepOnFailureOption: OptionDeclaration = {
-  flags: '--keep-on-failure',
-  says: 'keep the environment if something fails',
-};
-
 /** The traits of a command that replaces or restarts nodes, and so runs for minutes. */
 export const longChange: Pick<Declaration, 'credentials' | 'json' | 'progress'> = {
   json: 'result',
   progress: 'steps',
+  credentials: 'to-last',
+};
+
+/** The traits of a release's command that runs in a throwaway environment. */
+export const throwawayTest: Omit<Declaration, 'name' | 'summary'> = {
+  group: 'Inspect',
+  clusters: ['provisioned'],
+  spellings: ['release'],
+  options: [
+    {
+      flags: '--keep-on-failure',
+      says: 'keep the environment if something fails',
+    },
+    unusedYesOption,
+  ],
+  json: 'result',
+  progress: 'events',
+  environment: 'throwaway',
   credentials: 'to-last',
 };

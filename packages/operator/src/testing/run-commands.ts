@@ -10,7 +10,7 @@ import type { Confirm } from '../rollout/confirm-write-loss.js';
 import type { ClusterSession, CommandSession } from '../provisioned/session/cluster-session.js';
 import type { AccessResult } from '../commands/access/run.js';
 import type { DefinedCluster } from '../locate/defined-cluster.js';
-import { prepareSession } from '../commands/prepare-session.js';
+import { prepareSession } from '../commands/open-cluster.js';
 import { assignCommand } from '../provisioned/session/admit-session.js';
 import type { Adopted } from '../adopted/with-managed.js';
 

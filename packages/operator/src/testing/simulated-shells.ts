@@ -7,9 +7,9 @@ export const failureCode = 7;
 
 /**
  * Gives every instance a shell until the mocks are restored. A streamed command prints the instance's id, and a script prints the JSON that
- * `answer` returns for the instance.
+ * `respond` returns for the instance.
  */
-export function simulateShells(answer: (instance: string) => object = () => ({})): void {
+export function simulateShells(respond: (instance: string) => object = () => ({})): void {
   const open = (instance: string): Promise<SshSession> => {
     const stream: SshSession['stream'] = async (command, { onOutput }) => {
       await onOutput?.(Buffer.from(`${instance}\n`), 'stdout');
@@ -18,7 +18,7 @@ export function simulateShells(answer: (instance: string) => object = () => ({})
     const exec = (): Promise<object> =>
       Promise.resolve({
         ended: { kind: 'exited', code: 0 },
-        stdout: JSON.stringify(answer(instance)),
+        stdout: JSON.stringify(respond(instance)),
         stderr: '',
       });
     return Promise.resolve({ target: { name: instance }, stream, exec } as unknown as SshSession);

@@ -35,7 +35,6 @@ export function createGrowthChange({
     isResume: false,
     upgrade: null,
     readBackupNeed: () => Promise.resolve({ isIrreversible: false, whyNoBackup: 'only the volumes grow' }),
-    admit: () => admitSession(given, 'grow-volumes').then(() => undefined),
     plan: () => {
       say(
         `A run is unfinished, so only the data volumes grow, to ${String(sizeGiB)} GiB. Apply again after it has ended.`,

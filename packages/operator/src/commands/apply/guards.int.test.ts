@@ -10,7 +10,7 @@ import { recordedSession as fakeAccount, stateKey } from '../../testing/recorded
 import { description, instances } from '../../testing/test-session.js';
 import { readDeployment, releaseName, writeDeployment } from '../../state/deployment-record.js';
 import { applyChange } from './plan-and-apply.js';
-import { prepareSession } from '../prepare-session.js';
+import { prepareSession } from '../open-cluster.js';
 import { readProvisionedChange } from './provisioned-change.js';
 import { rollBackDefined } from '../rollback/run.js';
 import { loadRecordedSession } from '../../locate/recorded-sessions.js';

@@ -27,7 +27,7 @@ export interface Change {
   readonly unfinishedPlan?: string | undefined;
   /** The upgrade that needs a rehearsal. Null for a creation, a repair, a resume, or a change that keeps the instances. */
   readonly upgrade: RehearsedChange | typeof unknownStart | null;
-  /** Rejects if an unfinished operation refuses the change. Omit if `plan` does that. */
+  /** Rejects if an unfinished operation refuses the change. Omit if `execute` or `plan` does that. */
   admit?(): Promise<void>;
   /** Prints the plan, and changes nothing. */
   plan(): Promise<PlanResult>;

@@ -16,22 +16,13 @@ import type { CommandRequest } from './index.js';
 
 /** Restores a backup or a point in time, recovers from a survivor, or abandons an unfinished restore. */
 export async function runProvisioned(
-  { definition, session, confirm }: OpenProvisioned<CommandSession>,
+  { definition: cluster, session: opened, confirm }: OpenProvisioned<CommandSession>,
   { id, from, to, fromSurvivor, abandon }: CommandRequest,
 ): Promise<void> {
   const request = { id, from, to, fromSurvivor, confirm };
-  // Only the restore of a backup may create the cluster, for which it needs the working tree's definition.
-  if (definition !== null && abandon !== true && fromSurvivor !== true)
-    return restoreDefined(definition, session, request);
-  return abandon === true ? abandonRestore(session) : restore(session, request);
-}
-
-/** Restores a cluster with the definition that it runs. If it has no instances, it is first created from the working tree's definition. */
-export async function restoreDefined(
-  cluster: DefinedCluster,
-  opened: CommandSession,
-  request: Omit<RestoreRequest, 'creator'>,
-): Promise<void> {
+  if (abandon === true) return abandonRestore(opened);
+  if (cluster === null || fromSurvivor === true) return restore(opened, request);
+  // A cluster without instances is first created from the working tree's definition.
   const creator: RestoreRequest['creator'] = async () => {
     requireCopySupport(cluster, request);
     const to = await resolveWantedDeployment(cluster, opened);

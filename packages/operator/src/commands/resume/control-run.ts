@@ -13,20 +13,15 @@ import type { RunControl } from './index.js';
 
 /** Implements a command that pauses, resumes or aborts the unfinished run. */
 export function implementControl(kind: ControlRequest['kind']): Implementation<RunControl, void> {
-  const toRequest = ({ because, deadline }: RunControl): ControlRequest => ({
-    kind,
-    because,
-    deadlinesMs: deadline,
-  });
   return {
-    runProvisioned: async (cluster, request) => {
+    runProvisioned: async (cluster, { because, deadline: deadlinesMs, format }) => {
       const { definition, session } = cluster;
-      if (definition === null) return control(session, toRequest(request), { format: request.format });
-      await controlDefined(session, toRequest(request), request.format);
+      if (definition === null) return control(session, { kind, because, deadlinesMs }, { format });
+      await controlDefined(session, { kind, because, deadlinesMs }, format);
       if (kind === 'resume') await checkBackup(cluster);
     },
-    runAdopted: (adopted, request) =>
-      withManagedAdopted(adopted, request, (managed) => controlRun(managed, toRequest(request))),
+    runAdopted: (adopted, { because, deadline: deadlinesMs, ...options }) =>
+      withManagedAdopted(adopted, options, (managed) => controlRun(managed, { kind, because, deadlinesMs })),
   };
 }
 

@@ -79,6 +79,13 @@ export type {
   RotationContext,
   RotationStep,
 } from './rotation.js';
+export {
+  buildSmallWrite,
+  type HeavyLoad,
+  type LoadProfile,
+  type LoadWriter,
+  smallWrites,
+} from './heavy-load.js';
 export { tryParseJson } from './try-parse-json.js';
 export type {
   Answer,

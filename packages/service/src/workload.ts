@@ -1,6 +1,7 @@
 import type { Duplex } from 'node:stream';
 import type { RequestLimits } from './client.js';
 import type { ClusterConnection } from './connection.js';
+import type { HeavyLoad } from './heavy-load.js';
 
 /** The stored value of a key. */
 export interface Found {
@@ -109,6 +110,8 @@ export interface Workload {
    * operation must be `failed` only if too few replicas were up.
    */
   readonly replicas?: Replicas;
+  /** Omit if the service has no generator. `rehearse --load heavy` is then refused. */
+  readonly heavyLoad?: HeavyLoad;
   /** Creates a client of one member. All its keys begin with `rehearsal/`. */
   readonly target: (node: string, connection: WorkloadConnection) => KvTarget;
   readonly quorumProbe: (node: string, connection: ClusterConnection) => QuorumProbe;

@@ -10,6 +10,7 @@ import { replication, runAll } from '../client/schema.js';
 import { memberId } from '../driver/health.js';
 import { replicasByRange } from '../driver/placement.js';
 import { minBakeMs } from '../driver/rules.js';
+import { heavyLoad } from './heavy-load.js';
 import { newPassword } from './secrets.js';
 
 const keyspace = 'rehearsal';
@@ -99,6 +100,7 @@ export const workload: Workload = {
     ]);
     return login;
   },
+  heavyLoad,
   target,
   quorumProbe: (node, connection) => {
     // The member's version, including its storage compatibility mode. It changes only with a restart, so it is cached and read again after

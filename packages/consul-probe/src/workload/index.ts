@@ -1,5 +1,17 @@
-import { http2Transport, keepAliveTransport, startTls } from '@moult/member-probe/internal/workload';
-import type { ClusterConnection, Workload, WorkloadConnection } from '@moult/service';
+import {
+  http2Transport,
+  keepAliveTransport,
+  requireResult,
+  startTls,
+} from '@moult/member-probe/internal/workload';
+import {
+  buildSmallWrite,
+  type ClusterConnection,
+  type LoadWriter,
+  smallWrites,
+  type Workload,
+  type WorkloadConnection,
+} from '@moult/service';
 import { consulClient } from '../client/client.js';
 import { apiPort, readOperatorToken, connectToConsul } from '../access/consul-api.js';
 import { type ConnectConsul, consulQuorumProbe, consulTarget } from './traffic.js';
@@ -29,11 +41,25 @@ function asApplication({ credentials, dial }: NonNullable<WorkloadConnection['ap
   };
 }
 
+function createLoadWriter(node: string, connection: ClusterConnection): LoadWriter {
+  const target = consulTarget(node, asOperator(connection));
+  return (batch, signal) => {
+    const { key, value } = buildSmallWrite(batch);
+    return requireResult(target.put(key, value, signal));
+  };
+}
+
 /** The rehearsal workload of Consul. */
 export const workload: Workload = {
   // Consul before 1.10 cannot transfer leadership, so replacing the leader costs an election: one to two seconds with a Raft multiplier
   // of 1, and more on a busy host.
   maxOutageMs: 5_000,
+  heavyLoad: {
+    ...smallWrites,
+    // Each pending write has a connection of its own, and Consul accepts 200 from one address, which Moult's requests share.
+    concurrency: 48,
+    open: (connection) => Promise.resolve(connection.nodes.map((node) => createLoadWriter(node, connection))),
+  },
   target: (node, connection) =>
     consulTarget(
       node,

@@ -1,7 +1,6 @@
-import { type MemberRequest, awaitUnlessAborted } from '@moult/member-probe/internal';
+import { type MemberRequest, awaitUnlessAborted, type Transport } from '@moult/member-probe/internal';
 import { tryParseJson } from '@moult/service';
 import { z } from 'zod';
-import type { Transport } from '../transport/transport.js';
 import { EtcdRefused, grpcCodes } from './refusal.js';
 
 /** The user's credentials, for a cluster with authentication on. */

@@ -2,6 +2,7 @@ import { MemberSilent } from '@moult/member-probe';
 import type { Transport } from '@moult/member-probe/internal';
 import protobuf from 'protobufjs';
 import { z } from 'zod';
+import type { Login } from '../client/login.js';
 import { EtcdRefused } from '../client/refusal.js';
 import { frameHeadBytes, frameOf } from '../transport/grpc-call.js';
 import type { EtcdKeys } from './traffic.js';
@@ -19,6 +20,8 @@ const { root } = protobuf.parse(`
   message Change { Put put = 2; }
   message Txn { repeated Compare compare = 1; repeated Change success = 2; }
   message TxnAnswer { bool succeeded = 2; }
+  message Compact { int64 revision = 1; }
+  message CompactAnswer { Header header = 1; }
 `);
 
 /** `Compare.CompareTarget.MOD`: compares the revision of a key's last write. */
@@ -39,13 +42,24 @@ const rangeAnswer = z.object({
 const putAnswer = z.object({ header });
 const txnAnswer = z.object({ succeeded: z.boolean() });
 
+/** The key operations, and the compaction of the history before a revision. */
+export interface GrpcKeys extends EtcdKeys {
+  compact(revision: number, options?: { readonly signal?: AbortSignal }): Promise<void>;
+}
+
 /**
  * Key operations over gRPC. The JSON gateway, which `etcdClient` uses, does not authenticate by client certificate:
  * https://etcd.io/docs/v3.5/op-guide/authentication/rbac/#using-tls-common-name
  */
-export function etcdKeys(transport: Transport): EtcdKeys {
-  const call = calling(transport);
+export function etcdKeys(transport: Transport, login?: Login): GrpcKeys {
+  const send = calling(transport);
+  const call = (method: Method, message: object, signal = new AbortController().signal): Promise<unknown> =>
+    login?.with(transport, signal, (token) => send(method, message, signal, token)) ??
+    send(method, message, signal, '');
   return {
+    compact: async (revision, { signal } = {}) => {
+      await call('Compact', { revision }, signal);
+    },
     readKey: async (key, consistency, { signal } = {}) => {
       const asked = { key, serializable: consistency === 'serializable' };
       const { header: by, kvs } = rangeAnswer.parse(await call('Range', asked, signal));
@@ -65,20 +79,23 @@ export function etcdKeys(transport: Transport): EtcdKeys {
   };
 }
 
-type Call = (method: 'Put' | 'Range' | 'Txn', message: object, signal?: AbortSignal) => Promise<unknown>;
+type Method = 'Compact' | 'Put' | 'Range' | 'Txn';
+
+/** An empty token leaves the authentication to the client certificate. */
+type Call = (method: Method, message: object, signal: AbortSignal, token: string) => Promise<unknown>;
 
 /**
  * Returns a function that makes a KV call and decodes the response. It rejects with `EtcdRefused`, or with `MemberSilent` if there is no
  * response.
  */
 function calling(transport: Transport): Call {
-  return async (method, message, signal = new AbortController().signal) => {
+  return async (method, message, signal, token) => {
     const path = `/etcdserverpb.KV/${method}`;
     const asked = { member: transport.label, question: path };
     const sent = {
       method: 'POST' as const,
       path,
-      headers: { 'content-type': 'application/grpc', te: 'trailers' },
+      headers: { 'content-type': 'application/grpc', te: 'trailers', ...(token !== '' && { token }) },
       body: frameOf(root.lookupType(method).encode(message).finish()),
       signal,
     };

@@ -1,18 +1,24 @@
+import type { Transport } from '@moult/member-probe/internal';
 import { http2Transport, startTls } from '@moult/member-probe/internal/workload';
-import type { ClusterConnection, Workload, WorkloadConnection } from '@moult/service';
+import { type ClusterConnection, smallWrites, type Workload, type WorkloadConnection } from '@moult/service';
 import { clientPort, connectToEtcd } from '../access/reach.js';
-import { etcdClient } from '../client/client.js';
+import { type EtcdClient, etcdClient } from '../client/client.js';
 import { createLazyLogin } from '../client/lazy-login.js';
+import type { Login } from '../client/login.js';
 import { etcdSecretNames } from '../secrets/new-etcd-secrets.js';
 import { credentialsOf } from '../secrets/passwords.js';
 import { etcdKeys } from './grpc-keys.js';
+import { createLoadWriter } from './load-writer.js';
 import { type ConnectEtcd, type EtcdKeys, etcdQuorumProbe, etcdTarget } from './traffic.js';
 
 /**
  * Connects to the members as the operator. Each client logs in on its own, so that a member that is down cannot delay the clients of the
  * others.
  */
-function asOperator(connection: ClusterConnection): ConnectEtcd {
+function asOperator<Client>(
+  connection: ClusterConnection,
+  createClient: (transport: Transport, login: Login) => Client,
+): ConnectEtcd<Client> {
   const login = createLazyLogin(async () => {
     const secrets = await connection.operatorOnly?.();
     return secrets === undefined ? null : credentialsOf('root', secrets);
@@ -23,10 +29,13 @@ function asOperator(connection: ClusterConnection): ConnectEtcd {
     const ca = secrets.get(etcdSecretNames.clientAuthority) ?? '';
     const tls = { ca, cert: own, key: own, servername: node, ALPNProtocols: ['h2'] };
     const dial = await connection.forward(node, clientPort);
-    const transport = http2Transport(node, await startTls(await dial(), tls));
-    const grpc = (): Promise<never> => Promise.reject(new Error('this client uses only the JSON gateway'));
-    return etcdClient({ ...transport, grpc }, { login });
+    return createClient(http2Transport(node, await startTls(await dial(), tls)), login);
   };
+}
+
+function createGatewayClient(transport: Transport, login: Login): EtcdClient {
+  const grpc = (): Promise<never> => Promise.reject(new Error('this client uses only the JSON gateway'));
+  return etcdClient({ ...transport, grpc }, { login });
 }
 
 /** Uses gRPC with a client certificate over one connection per member, as etcd's own clients do. */
@@ -45,12 +54,21 @@ function asApplication({
 export const workload: Workload = {
   // The longest downtime that a rehearsal accepts. etcd transfers leadership without an election, so this is only a margin for a busy host.
   maxOutageMs: 1_000,
+  heavyLoad: {
+    ...smallWrites,
+    open: (connection) =>
+      Promise.resolve(
+        connection.nodes.map((node) => createLoadWriter(node, asOperator(connection, etcdKeys))),
+      ),
+  },
   target: (node, connection) =>
     etcdTarget(
       node,
-      connection.application === undefined ? asOperator(connection) : asApplication(connection.application),
+      connection.application === undefined
+        ? asOperator(connection, createGatewayClient)
+        : asApplication(connection.application),
     ),
-  quorumProbe: (node, connection) => etcdQuorumProbe(node, asOperator(connection)),
+  quorumProbe: (node, connection) => etcdQuorumProbe(node, asOperator(connection, createGatewayClient)),
   identify: async (node, connection, limits) => {
     const { memberId, version } = await (await connectToEtcd(connection, node)).status(limits);
     return { nodeId: memberId, version };

@@ -13,9 +13,14 @@ export type ConnectEtcd<Client = EtcdClient> = (node: string) => Promise<Client>
 /** The key operations of a client. */
 export type EtcdKeys = Pick<EtcdClient, 'readKey' | 'writeKey' | 'writeKeyIf'>;
 
+/** Sends requests to one member, and reconnects when needed. */
+export function openRequests<Client>(node: string, connect: ConnectEtcd<Client>): MemberRequests<Client> {
+  return new MemberRequests(new MemberClients(node, connect), rules);
+}
+
 /** A key-value client of one etcd member. */
 export function etcdTarget(node: string, connect: ConnectEtcd<EtcdKeys>): KvTarget {
-  const members = new MemberRequests(new MemberClients(node, connect), rules);
+  const members = openRequests(node, connect);
   return {
     member: node,
     put: (key, value, signal) =>
@@ -43,7 +48,7 @@ const fullSampleEvery = 5;
 
 /** Samples one member's local Raft state. */
 export function etcdQuorumProbe(node: string, connect: ConnectEtcd): QuorumProbe {
-  const asked = new MemberRequests(new MemberClients(node, connect), rules);
+  const asked = openRequests(node, connect);
   let known: readonly ListedMember[] = [];
   let observationCount = 0;
   return {

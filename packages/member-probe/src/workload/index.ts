@@ -1,6 +1,6 @@
 export { http2Transport } from './http2-transport.js';
 export { keepAliveTransport } from './keep-alive-transport.js';
 export { MemberClients } from './member-clients.js';
-export { MemberRequests, neverSent } from './member-requests.js';
+export { MemberRequests, neverSent, requireResult } from './member-requests.js';
 export { startTls } from './over-tls.js';
 export { awaitUnlessAborted } from '../ask/until-aborted.js';

@@ -49,6 +49,13 @@ export class MemberRequests<Client> {
   }
 }
 
+/** Resolves to the result of an acknowledged operation, and rejects with the reason for any other outcome. */
+export async function requireResult<Result>(operation: Promise<Answer<Result>>): Promise<Result> {
+  const answer = await operation;
+  if (answer.kind !== 'ok') throw new Error(answer.because);
+  return answer.result;
+}
+
 // SSH_OPEN_CONNECT_FAILED, RFC 4254 section 5.1: the target port refused the connection.
 const refusedChannel = z.object({ reason: z.literal(2) });
 const refusedConnection = z.object({ code: z.literal('ECONNREFUSED') });

@@ -1,6 +1,6 @@
 import { aboutToSend, type CallOptions, MemberUnreadable, withinDeadline } from '@moult/member-probe';
 import { type MemberRequest, type ConnectionOptions, MemberSession } from '@moult/member-probe/internal';
-import type { Document, MongoClient } from 'mongodb';
+import type { ClientSession, Document, MongoClient } from 'mongodb';
 import { z } from 'zod';
 import { MongoRefused } from './refusal.js';
 
@@ -30,6 +30,8 @@ export interface Command<Reply> {
   readonly database?: string;
   readonly send: Document;
   readonly reply: z.ZodType<Reply>;
+  /** Runs the command as a transaction, which a majority must commit. */
+  readonly isTransaction?: true;
 }
 
 /** The schema of a reply whose content does not matter. */
@@ -112,18 +114,33 @@ async function createClient(path: string, { login, poolSize = 4 }: MemberOptions
 async function send(
   client: MongoClient,
   asked: MemberRequest,
-  { database = 'admin', send: command }: Command<unknown>,
+  { database = 'admin', send: command, isTransaction }: Command<unknown>,
   limits: CallOptions & { readonly signal: AbortSignal },
 ): Promise<Document> {
   aboutToSend(limits);
   limits.signal.throwIfAborted();
-  const reply = await client
-    .db(database)
-    .command(command, { signal: limits.signal })
-    .catch((error: unknown) => Promise.reject(refusalOf(asked, error) ?? (error as Error)));
+  const run = (options?: { readonly session: ClientSession }): Promise<Document> =>
+    client.db(database).command(command, { ...options, signal: limits.signal });
+  const reply = await (isTransaction === true ? runInTransaction(client, run) : run()).catch(
+    (error: unknown) => Promise.reject(refusalOf(asked, error) ?? (error as Error)),
+  );
   const [failed] = writeErrors.parse(reply).writeErrors ?? [];
   if (failed !== undefined) throw new MongoRefused(asked, failed.code, failed.errmsg);
   return reply;
+}
+
+/** The library's `withTransaction` is not used, because it retries for two minutes. */
+async function runInTransaction(
+  client: MongoClient,
+  run: (options: { readonly session: ClientSession }) => Promise<Document>,
+): Promise<Document> {
+  const { WriteConcern } = await import('mongodb');
+  return client.withSession(async (session) => {
+    session.startTransaction({ writeConcern: new WriteConcern(majority.w, undefined, majority.j) });
+    const reply = await run({ session });
+    await session.commitTransaction();
+    return reply;
+  });
 }
 
 const serverError = z.object({

@@ -11,6 +11,7 @@ import { readReplicaSet, votersOf } from '../client/replica-set.js';
 import { firstBatch, readId, readVersion } from '../client/server.js';
 import { electionTimeoutMs } from '../driver/rules.js';
 import { createApplicationUser } from './access.js';
+import { heavyLoad } from './heavy-load.js';
 
 const database = 'rehearsal';
 const collection = 'keys';
@@ -158,6 +159,7 @@ export const workload: Workload = {
   prepare: async (connection) => ({
     ...(await createApplicationUser(connection, { name: database, database })),
   }),
+  heavyLoad,
   target,
   quorumProbe,
   identify: async (node, connection, limits) => {

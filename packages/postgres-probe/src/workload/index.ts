@@ -1,8 +1,9 @@
 import { randomBytes } from 'node:crypto';
-import { etcdSecretNames } from '@moult/etcd-probe/internal';
 import { workload as etcd } from '@moult/etcd-probe/internal/workload';
 import type { ClientCredentials, ClusterConnection, Workload, WorkloadConnection } from '@moult/service';
-import { databasePort, passwordNames, connectToPostgres } from '../client/member.js';
+import { databasePort, connectToPostgres } from '../client/member.js';
+import { heavyLoad } from './heavy-load.js';
+import { openOperatorPools, readAuthorityFile } from './operator-pools.js';
 import { openPool, PostgresPools } from './pools.js';
 import { postgresQuorumProbe, postgresTarget, table } from './traffic.js';
 
@@ -10,10 +11,6 @@ const user = 'rehearsal';
 
 /** Deadline of one statement that prepares the cluster (ms). */
 const prepareMs = 10_000;
-
-async function readAuthorityFile(connection: ClusterConnection): Promise<string> {
-  return (await connection.secrets()).get(etcdSecretNames.clientAuthority) ?? '';
-}
 
 /** Memoizes by connection, so that the clients of all nodes share their pools. */
 function perConnection<Value>(
@@ -43,12 +40,7 @@ const asApplication = perConnection((connection) => {
 
 const asOperator = perConnection((connection) => ({
   addresses: new Map<string, string>(),
-  pools: new PostgresPools(connection.nodes, async (node) => {
-    const password = (await connection.secrets()).get(passwordNames.superuser) ?? '';
-    // The tunnel is looked up for each connection, because the node's instance may have been replaced.
-    const dial = async () => (await connection.forward(node, databasePort))();
-    return openPool(dial, { node, ca: await readAuthorityFile(connection), user: 'postgres', password });
-  }),
+  pools: openOperatorPools(connection),
 }));
 
 /** Creates the table, and a user that may read and write only that table. */
@@ -78,6 +70,7 @@ export const workload: Workload = {
   // The time allowed for a failover. It starts only when the dead primary's leader lock expires, after a new cluster's `ttl` of 30 s.
   takeoverMs: 50_000,
   prepare,
+  heavyLoad,
   target: (node, connection) => postgresTarget(node, asApplication(connection)),
   quorumProbe: (node, connection) =>
     postgresQuorumProbe(etcd.quorumProbe(node, connection), asOperator(connection)),

@@ -40,8 +40,9 @@ export async function openPool(
   {
     node,
     ca,
+    query_timeout = silentMs,
     ...login
-  }: Pick<PoolConfig, 'user' | 'password'> & { readonly node: string; readonly ca: string },
+  }: Pick<PoolConfig, 'password' | 'query_timeout' | 'user'> & { readonly node: string; readonly ca: string },
 ): Promise<MemberPool> {
   const server = createServer((near) => {
     near.on('error', () => undefined);
@@ -65,7 +66,7 @@ export async function openPool(
     ssl: { ca, servername: node },
     max: poolSize,
     connectionTimeoutMillis: connectMs,
-    query_timeout: silentMs,
+    query_timeout,
     allowExitOnIdle: true,
   });
   // Ignores errors of idle connections. A running query receives its own error.

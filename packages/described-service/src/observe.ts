@@ -1,10 +1,11 @@
 import { basename } from 'node:path';
+import { type LogPosition, requeryLagging } from '@moult/member-probe/internal';
 import type { MemberAnswer, ServiceTraits } from '@moult/rolling-upgrade';
 import type { ObservationFocus, ObservedService, UnsafeSetting } from '@moult/rolling-upgrade/internal';
 import { succeeds } from './files.js';
 import type { Description } from './format/description.js';
 import type { LoadedDescription } from './format/load.js';
-import { type QueryContext, queryMembers } from './members/query.js';
+import { type QueryContext, queryMembers, statusOnly, type Unknown } from './members/query.js';
 import type { MemberState } from './members/state.js';
 import { cautionsOf, nameLevelFact, nameUpgradeFact } from './rules.js';
 
@@ -16,7 +17,9 @@ export async function observeService(
 ): Promise<ObservedService> {
   const { loaded, traits, description, connection } = context;
   const at = connection.now();
-  const states = await queryMembers(context, nodes, focus);
+  const states = await requeryLagging(await queryMembers(context, nodes, focus), positionOf, (state) =>
+    rereadPosition(context, state),
+  );
   const answered = states.filter((state) => state.kind === 'answered');
   return {
     members: states.map(({ node, ...state }) => ({
@@ -42,6 +45,23 @@ export async function observeService(
     }),
     ...(focus === undefined && listFacts(description, answered)),
   };
+}
+
+/** A description reports no terms. Without a leader, no member has a position. */
+function positionOf(state: MemberState | Unknown): LogPosition | null {
+  if (state.kind === 'silent' || state.isLeaderless === true) return null;
+  return { index: state.position, leaderTerm: state.leader === state.node ? 0 : null };
+}
+
+/** Only the position is updated, because a member's other values may come from calls that it shares with the others. */
+async function rereadPosition(
+  context: QueryContext,
+  state: MemberState | Unknown,
+): Promise<MemberState | Unknown> {
+  const [later] = await queryMembers({ ...context, trace: undefined }, [state.node], statusOnly);
+  return state.kind === 'answered' && later?.kind === 'answered'
+    ? { ...state, position: later.position }
+    : state;
 }
 
 /** Safety rule: if the description has changed since the plan was approved, no further member is stopped. */

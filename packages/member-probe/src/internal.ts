@@ -20,6 +20,7 @@ export { awaitUnlessAborted } from './ask/until-aborted.js';
 export { maxAnswerBytes, maxRefusalBytes } from './ask/answer.js';
 export { goDurationMs } from './ask/duration.js';
 export { type ByteSink, receiveSnapshot, type SnapshotReceived } from './ask/receive-snapshot.js';
+export { type LogPosition, queryInOrder, requeryLagging } from './health/requery-lagging.js';
 export { type DuplicateMember, membersAskedTwice } from './health/asked-twice.js';
 export type { ClusterHealth, MemberHealth, MemberNumbers } from './health/health.js';
 export { type Consensus, majorityVoters } from './health/consensus.js';

@@ -56,7 +56,7 @@ export type { Effect, Result } from './journal/effect.js';
 export { type Entry, entrySchema, type Fact } from './journal/fact.js';
 export { type Halt, type HaltCause, haltCause } from './journal/halt.js';
 export type { GateName } from './model/gate-name.js';
-export type { Verdict } from './journal/verdict.js';
+export type { Wait } from './decide/decision.js';
 export { replay } from './journal/advance.js';
 export { guardFound } from './journal/guard-left.js';
 export { rootOf } from './plan/root-volumes.js';

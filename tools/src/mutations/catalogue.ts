@@ -31,6 +31,7 @@ import { mongodbInvariants } from './data/mongodb.js';
 import { isolationInvariants } from './data/isolation.js';
 import { kafkaInvariants } from './data/kafka.js';
 import { localSecretInvariants } from './data/local-secrets.js';
+import { lagInvariants } from './data/lag.js';
 import { roleInvariants } from './data/roles.js';
 import { newNodeInvariants } from './data/new-nodes.js';
 import { newerRecordInvariants } from './data/newer-records.js';
@@ -130,6 +131,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...kafkaInvariants,
   ...isolationInvariants,
   ...roleInvariants,
+  ...lagInvariants,
   ...newNodeInvariants,
   ...archiveInvariants,
   ...productionInvariants,

@@ -5,7 +5,7 @@ import { fakeAgent, type FakeAnswer, fresh, type Say } from '../test-support/fak
 import { consulDriver } from './driver.js';
 import { consulRules } from './rules.js';
 
-const self = (node: string, state: string): FakeAnswer => ({
+const self = (node: string, state: string, index: number): FakeAnswer => ({
   json: {
     Config: { Datacenter: 'dc1', NodeName: node, NodeID: `id-${node}`, Server: true, Version: '1.16.0' },
     DebugConfig: {
@@ -19,8 +19,8 @@ const self = (node: string, state: string): FakeAnswer => ({
       raft: {
         state,
         term: '2',
-        applied_index: '9',
-        commit_index: '9',
+        applied_index: String(index),
+        commit_index: String(index),
         last_log_index: '9',
         last_contact: '0',
         protocol_version: '3',
@@ -53,13 +53,14 @@ const none: SnapshotStore = {
 /** Two fake members; `a` leads unless told otherwise. */
 function cluster(
   extra: Say,
-  { leads = () => 'a', now = () => 1_000 }: { leads?: () => string; now?: () => number } = {},
+  { leads = (): string => 'a', now = (): number => 1_000, indexOf = (_node: string): number => 9 } = {},
 ): { driver: ServiceDriver; changes: () => readonly string[]; asked: () => number } {
   const agents = new Map(
     ['a', 'b'].map((node) => [
       node,
       fakeAgent((request) => {
-        if (request.path === '/v1/agent/self') return self(node, node === leads() ? 'Leader' : 'Follower');
+        if (request.path === '/v1/agent/self')
+          return self(node, node === leads() ? 'Leader' : 'Follower', indexOf(node));
         if (request.path === '/v1/operator/raft/configuration?stale') return peers;
         return extra(request);
       }),
@@ -89,6 +90,20 @@ function cluster(
 
 const call = { token: 't', notAfter: 60_000 };
 const nothing: Say = () => ({ status: 404, headers: fresh, text: '' });
+
+it('a follower that was read before a busy leader is read again, and the leader does not lag behind it', async () => {
+  const positions = [8, 9_000];
+  const observed: Say = ({ path }) => {
+    if (path.startsWith('/v1/status/leader')) return { json: 'a:8300' };
+    return path.startsWith('/v1/agent/members') ? { json: [] } : { status: 404, headers: fresh, text: '' };
+  };
+  const { driver } = cluster(observed, {
+    indexOf: (node) => (node === 'a' ? 2_000 : (positions.shift() ?? 0)),
+  });
+  const { members } = await driver.look(['a', 'b']);
+  expect(members).toMatchObject([{ answer: { appliedIndex: 2_000 } }, { answer: { appliedIndex: 9_000 } }]);
+  expect(JSON.stringify(members)).not.toContain('catching-up');
+});
 
 describe('a leadership transfer', () => {
   it('goes to the given member, and is done when the old leader reports that it no longer leads', async () => {

@@ -3,7 +3,7 @@ import { memberAnswer } from '@moult/member-probe/internal';
 import type { ObservedAgent, ObservedService } from '@moult/rolling-upgrade/internal';
 import type { ConsulClient } from '../client/client.js';
 import type { KeyValue } from '../client/kv.js';
-import { leaderAmong, readMemberFacts } from '../gather/gather.js';
+import { leaderAmong, positionOf, readMemberFacts } from '../gather/gather.js';
 import type { MemberFacts, ObservedMembers } from '../gather/observation.js';
 import { type GuardFound, readGuard } from '../guard/guard.js';
 import { judgeMembers } from '../health/judge.js';
@@ -21,6 +21,7 @@ export function consulObserver(
   return {
     status: readMemberFacts,
     nameOf: ({ self }) => self.node,
+    positionOf,
     readSentinels: async (client, limits) =>
       (await client.readPrefix(context.prefix, 'stale', limits)).entries,
     assess: async (seen) => {

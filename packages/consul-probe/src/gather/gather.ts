@@ -1,5 +1,11 @@
 import type { CallOptions } from '@moult/member-probe';
-import { linkedSignal, reasonOf, reportOf } from '@moult/member-probe/internal';
+import {
+  linkedSignal,
+  type LogPosition,
+  queryInOrder,
+  reasonOf,
+  reportOf,
+} from '@moult/member-probe/internal';
 import type { ConsulClient } from '../client/client.js';
 import type { AutopilotReport, ClusterObservation, MemberFacts, MemberReport } from './observation.js';
 
@@ -21,8 +27,11 @@ export async function look(
   const link = linkedSignal(options.signal);
   try {
     const inner = { ...options, signal: link.signal };
-    const members = await Promise.all(
-      clients.map((client) => reportOf(client.label, inner, () => readMemberFacts(client, inner))),
+    const members = await queryInOrder(
+      clients,
+      (client) => reportOf(client.label, inner, () => readMemberFacts(client, inner)),
+      positionOf,
+      link.signal,
     );
     const autopilot = await askLeader(clients, members, inner);
     return { at, members, autopilot };
@@ -40,6 +49,11 @@ export async function readMemberFacts(client: ConsulClient, options: CallOptions
     client.agentMembers(options),
   ]);
   return { kind: 'answered', self, leader, peers, gossip };
+}
+
+/** A server's position in the Raft log. Null for a client agent. Pure. */
+export function positionOf({ self: { raft } }: MemberFacts): LogPosition | null {
+  return raft && { index: raft.appliedIndex, leaderTerm: raft.state === 'leader' ? raft.term : null };
 }
 
 /** The member that reports being the leader in the highest term; a deposed leader may not know it yet. Pure. */

@@ -88,7 +88,7 @@ function numbersOf(facts: MemberFacts, { names, consensus }: Standard): MemberNu
     version,
     term: raft.term,
     appliedIndex: raft.appliedIndex,
-    lag: Math.max(0, consensus.furthest - raft.appliedIndex),
+    lag: Math.max(0, consensus.leaderIndex - raft.appliedIndex),
     voters: voterNames(facts, names),
     leader: leaderName(facts, names),
     lastContactMs: raft.lastContactMs,

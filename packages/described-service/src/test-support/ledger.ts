@@ -57,6 +57,7 @@ export class LedgerCluster implements AsyncDisposable {
   leader = '10.0.0.1';
   snapshot: Buffer = gzipSync('all books');
   marker = '{}';
+  index = 40;
   /** Fields of the status that differ on the second member. */
   second: Record<string, unknown> = {};
   /** Overrides the second member's responses. */
@@ -127,7 +128,7 @@ export class LedgerCluster implements AsyncDisposable {
       version: 'v1.9.2',
       leader: `${this.leader}:7001`,
       peers,
-      index: 40,
+      index: this.index,
       id,
       cluster: 'c-1',
       cleanup: false,

@@ -48,6 +48,17 @@ describe('a leadership transfer', () => {
   });
 });
 
+it('a follower that was read before a busy leader is read again, and the leader does not lag behind it', async () => {
+  const positions = ['8', '9000'];
+  const { driver } = fakeCluster({
+    status: (node) => ({ raftAppliedIndex: node === 'a' ? '2000' : positions.shift() }),
+  });
+  expect((await driver.look(['a', 'b'])).members).toMatchObject([
+    { answer: { healthy: true, appliedIndex: 2_000 } },
+    { answer: { healthy: true, appliedIndex: 9_000 } },
+  ]);
+});
+
 describe('a change', () => {
   it('sends no request after the lease has expired', async () => {
     const { driver, asked } = fakeCluster({ now: () => 60_000 });

@@ -2,7 +2,7 @@ import { answersOf, type Observer } from '@moult/member-probe';
 import { memberAnswer, type QueryLimits } from '@moult/member-probe/internal';
 import type { EtcdClient } from '../client/client.js';
 import type { KeysRead } from '../client/kv.js';
-import { readMemberFacts, withHash } from '../gather/gather.js';
+import { positionOf, readMemberFacts, withHash } from '../gather/gather.js';
 import type { ObservedHash, MemberFacts } from '../gather/observation.js';
 import type { EtcdctlAccess } from '../health/etcdctl.js';
 import { findCorruptMember } from '../health/hashes.js';
@@ -31,6 +31,7 @@ export function etcdObserver(
   return {
     status: (client, limits) => readMemberFacts(client, shorten(limits)),
     nameOf: ownName,
+    positionOf,
     readSentinels: (client, limits) => client.readPrefix(context.prefix, 'serializable', shorten(limits)),
     assess: async ({ at, members }) => {
       const leading = members.find(

@@ -1,5 +1,11 @@
 import type { CallOptions } from '@moult/member-probe';
-import { linkedSignal, reasonOf, reportOf } from '@moult/member-probe/internal';
+import {
+  linkedSignal,
+  type LogPosition,
+  queryInOrder,
+  reasonOf,
+  reportOf,
+} from '@moult/member-probe/internal';
 import type { EtcdClient } from '../client/client.js';
 import type { HealthPage, Live } from '../client/status.js';
 import { hashRound } from './hash-round.js';
@@ -25,8 +31,11 @@ export async function look(
   const link = linkedSignal(options.signal);
   try {
     const inner = { ...options, signal: link.signal };
-    const members = await Promise.all(
-      clients.map((client) => reportOf(client.label, inner, () => readMemberFacts(client, inner))),
+    const members = await queryInOrder(
+      clients,
+      (client) => reportOf(client.label, inner, () => readMemberFacts(client, inner)),
+      positionOf,
+      link.signal,
     );
     if (options.hashes === 'no') return { at, members };
     const hashes = await hashRound(clients, members, inner);
@@ -46,6 +55,11 @@ export async function readMemberFacts(client: EtcdClient, options: CallOptions):
   ]);
   const hash = { kind: 'unread', because: 'it was not requested' } as const;
   return { kind: 'answered', status, members, health, live, hash };
+}
+
+/** A member's position in the Raft log. Pure. */
+export function positionOf({ status }: MemberFacts): LogPosition {
+  return { index: status.appliedIndex, leaderTerm: status.leaderId === status.memberId ? status.term : null };
 }
 
 /** Adds the hash to a member's report. */

@@ -22,7 +22,7 @@ export type ClusterHealth = Cluster<ClusterReason, MemberHealth>;
 
 /** The thresholds of the health check. */
 export interface HealthBounds {
-  /** Raft entries a member may be behind the furthest one. */
+  /** Raft entries a member may be behind the leader. */
   readonly maxLag: number;
   /** The maximum age of a response, in milliseconds. */
   readonly freshMs: number;

@@ -73,7 +73,7 @@ function numbersOf(facts: MemberFacts, { consensus }: Standard): MemberNumbers {
     version: status.version,
     term: status.term,
     appliedIndex: status.appliedIndex,
-    lag: Math.max(0, consensus.furthest - status.appliedIndex),
+    lag: Math.max(0, consensus.leaderIndex - status.appliedIndex),
     revision: status.revision,
     voters: voterNames(facts),
     leader: leaderName(facts),

@@ -5,6 +5,7 @@ import { linkedSignal } from '../ask/linked-signal.js';
 import { awaitUnlessAborted } from '../ask/until-aborted.js';
 import type { MemberHealth, MemberNumbers } from '../health/health.js';
 import { type Answered, reportOf } from '../health/judge-report.js';
+import { requeryLagging } from '../health/requery-lagging.js';
 import type { Observer, QueriedMember } from './operations.js';
 import type { DriverContext } from './options.js';
 
@@ -21,8 +22,11 @@ export async function observe<Client, Facts extends Answered, Sentinels>(
 ): Promise<ObservedService> {
   const query = (node: string): Promise<QueriedMember<Client, Facts, Sentinels>> =>
     queryNode(context, observer, node);
-  const first = await Promise.all(nodes.map(query));
-  const members = (await observer.requery?.(first, query)) ?? first;
+  const members = await requeryLagging(
+    await Promise.all(nodes.map(query)),
+    (member) => ('sentinels' in member ? (observer.positionOf?.(member.answer) ?? null) : null),
+    ({ label }) => query(label),
+  );
   const at = Math.min(context.now(), ...members.map((member) => member.at));
   const { answerOf, ...cluster } = await observer.assess({ at, members });
   return {

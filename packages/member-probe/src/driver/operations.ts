@@ -3,6 +3,7 @@ import type { ImageCheck, MemberSilence, Outcome, ObservedService } from '@moult
 import type { MemberRefused, Silence } from '../ask/errors.js';
 import type { CallOptions } from '../ask/within-deadline.js';
 import type { Answered } from '../health/judge-report.js';
+import type { LogPosition } from '../health/requery-lagging.js';
 import type { Limits } from './at-leader.js';
 import type { LeaderFound } from './find-leader.js';
 
@@ -45,11 +46,8 @@ export interface Observer<Client, Facts extends Answered, Sentinels> {
   nameOf(facts: Facts): string;
   /** The keys under the sentinel prefix, from the member's own copy of the data. */
   readSentinels(client: Client, limits: QueryLimits): Promise<Sentinels>;
-  /** Repeats the queries of members whose first result is doubtful. Must keep the order. */
-  requery?(
-    members: readonly QueriedMember<Client, Facts, Sentinels>[],
-    query: (node: string) => Promise<QueriedMember<Client, Facts, Sentinels>>,
-  ): Promise<readonly QueriedMember<Client, Facts, Sentinels>[]>;
+  /** The member's position in the log. Members that seem to lag behind the leader are queried again, so that writes between two queries do not count as lag. */
+  positionOf?(facts: Facts): LogPosition | null;
   /** Evaluates the members' health and the cluster's settings, and may query members again. `at` is the time at which the queries began. */
   assess(seen: {
     readonly at: number;

@@ -7,12 +7,14 @@ export interface Consensus {
   readonly voters: readonly string[];
   /** The highest term among members that know a leader, or among all if none does. */
   readonly term: number | null;
-  /** The highest log index of any member. */
-  readonly furthest: number;
+  /** The log index of the current term's leader, with which members are compared. If that has not answered, the highest of any member. */
+  readonly leaderIndex: number;
 }
 
 /** One member's view of the cluster. `term` is null if it takes no part in elections. */
 export interface MemberView {
+  /** The member's own name. Without it, members are compared with the most advanced one. */
+  readonly name?: string;
   readonly leader: string | null;
   /** The names of the voters, sorted. */
   readonly voters: readonly string[];
@@ -22,17 +24,21 @@ export interface MemberView {
 
 /** The majority view of a Raft-like cluster. */
 export function consensusAmong(views: readonly MemberView[]): Consensus {
-  const servers = views.filter(({ term }) => term !== null);
+  const servers = views.filter((view) => view.term !== null);
   // Prefer members that know a leader when determining the term. A partitioned member starts one election after another, so its high term
   // means nothing.
-  const led = servers.filter(({ leader }) => leader !== null);
-  const terms = (led.length > 0 ? led : servers).flatMap(({ term }) => term ?? []);
-  const leaders = views.flatMap(({ leader }) => leader ?? []);
+  const led = servers.filter((view) => view.leader !== null);
+  const terms = (led.length > 0 ? led : servers).flatMap((view) => view.term ?? []);
+  const leaders = views.flatMap((view) => view.leader ?? []);
+  const leader = mostFrequent(leaders, (name) => name);
+  const term = terms.length === 0 ? null : Math.max(...terms);
+  // Safety rule: only the leader of the current term is the standard, because a deposed one may be behind.
+  const current = views.find((view) => view.name === leader && view.leader === leader && view.term === term);
   return {
-    leader: mostFrequent(leaders, (name) => name),
+    leader,
     voters: majorityVoters(views.map(({ voters }) => voters)),
-    term: terms.length === 0 ? null : Math.max(...terms),
-    furthest: Math.max(0, ...views.map(({ index }) => index)),
+    term,
+    leaderIndex: current?.index ?? Math.max(0, ...views.map(({ index }) => index)),
   };
 }
 
@@ -56,7 +62,7 @@ export function progressReasons(
   maxLag: number,
 ): readonly MemberReason[] {
   const highest = consensus.term ?? 0;
-  const entries = consensus.furthest - appliedIndex;
+  const entries = consensus.leaderIndex - appliedIndex;
   return [
     ...(term < highest ? [{ kind: 'old-term', term, highest } as const] : []),
     ...(entries > maxLag ? [{ kind: 'behind', entries, allowed: maxLag } as const] : []),

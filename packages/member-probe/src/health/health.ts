@@ -4,7 +4,7 @@ export interface MemberNumbers {
   readonly version: string;
   readonly term: number;
   readonly appliedIndex: number;
-  /** Raft entries behind the furthest member. */
+  /** Raft entries behind the leader. */
   readonly lag: number;
   /** The names of the voters according to this member. */
   readonly voters: readonly string[];

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { clusterFindings, consensusOf, type MemberFacts, oplogWindowMs, problemsOf } from './health.js';
+import { mongodbObserver } from './observer.js';
 
 const names = ['a', 'b', 'c'];
 const oplog = { spanMs: 60_000, bytes: 1_000, maxBytes: 1_000, minRetentionMs: 0 };
@@ -88,4 +89,14 @@ test('an index build does not block the repair of a member that it is waiting fo
 test('members that are configured by host name are a caution', () => {
   const members = member('a').members.map((one) => ({ ...one, host: one.name === 'b' ? 'mongo2' : '[::1]' }));
   expect(clusterFindings([member('a', { members })]).cautions).toEqual([expect.stringContaining('(mongo2)')]);
+});
+
+test('a primary does not lag behind a secondary that was read later, and is the standard for further queries', () => {
+  const [primary, later] = [member('a'), member('b', { appliedIndex: 2_000 })];
+  expect(problemsOf(primary, consensusOf([primary, later, member('c')]))).toEqual([]);
+  const observer = mongodbObserver({ prefix: '' } as never);
+  expect([primary, later].map((one) => observer.positionOf?.(one))).toEqual([
+    { index: 1_000, leaderTerm: 2 },
+    { index: 2_000, leaderTerm: null },
+  ]);
 });

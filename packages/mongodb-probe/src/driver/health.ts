@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { consensusAmong } from '@moult/member-probe';
-import type { Consensus } from '@moult/member-probe/internal';
+import type { Consensus, LogPosition } from '@moult/member-probe/internal';
 import {
   defaultSettings,
   type MemberProblem,
@@ -19,6 +19,7 @@ export type MemberFacts = ReplicaSetView & ServerView & { readonly kind: 'answer
 export function consensusOf(all: readonly MemberFacts[]): Consensus {
   return consensusAmong(
     all.map((one) => ({
+      name: one.name,
       leader: one.primary,
       voters: votersOf(one),
       term: one.term,
@@ -34,7 +35,7 @@ const passingStates: readonly string[] = ['STARTUP', 'STARTUP2', 'ROLLBACK'];
 export function problemsOf(member: MemberFacts, consensus: Consensus): readonly MemberProblem[] {
   const voters = votersOf(member);
   const reachable = voters.filter((name) => member.reachable.includes(name));
-  const lag = consensus.furthest - member.appliedIndex - findDelayMs(member) / positionMs;
+  const lag = consensus.leaderIndex - positionOf(member).index;
   const isServing = member.state === 'PRIMARY' || member.state === 'SECONDARY';
   const rules: readonly (readonly [boolean, ProblemKind, string])[] = [
     [
@@ -59,6 +60,12 @@ export function problemsOf(member: MemberFacts, consensus: Consensus): readonly 
     ],
   ];
   return rules.flatMap(([applies, kind, message]) => (applies ? [{ kind, message }] : []));
+}
+
+/** A member's position in the oplog, plus the delay that it is configured to keep. */
+export function positionOf(member: MemberFacts): LogPosition {
+  const index = member.appliedIndex + findDelayMs(member) / positionMs;
+  return { index, leaderTerm: member.state === 'PRIMARY' ? member.term : null };
 }
 
 /** How far a member is configured to stay behind the primary (ms). */

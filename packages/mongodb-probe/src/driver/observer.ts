@@ -13,7 +13,14 @@ import { readSentinels, type Sentinel } from '../client/keys.js';
 import type { MongoMember } from '../client/member.js';
 import { readReplicaSet, type Timestamp, votersOf } from '../client/replica-set.js';
 import { readServer } from '../client/server.js';
-import { clusterFindings, consensusOf, findDelayMs, type MemberFacts, problemsOf } from './health.js';
+import {
+  clusterFindings,
+  consensusOf,
+  findDelayMs,
+  type MemberFacts,
+  positionOf,
+  problemsOf,
+} from './health.js';
 
 /** Reads everything that the health check needs from one member. */
 export async function readFacts(member: MongoMember, limits?: CallOptions): Promise<MemberFacts> {
@@ -35,6 +42,7 @@ export function mongodbObserver(
   return {
     status: readFacts,
     nameOf: ({ name }) => name,
+    positionOf,
     // A member that is recovering refuses reads, but still reports its state.
     readSentinels: (member, limits) => readSentinels(member, { prefix }, limits).catch(() => null),
     assess: async (seen) => {

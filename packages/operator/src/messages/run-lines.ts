@@ -5,7 +5,7 @@ import {
   secondsText,
   type StepName,
   type Subject,
-  type Verdict,
+  type Wait,
   nodeOfSubject,
 } from '@moult/rolling-upgrade/internal';
 import { type Leadership, leadershipLine, leadershipOf } from './leadership.js';
@@ -162,13 +162,17 @@ function isSkipped({ acted }: Shown, fact: StepFact): boolean {
   return optionalSteps.has(fact.step) && acted?.includes(key(fact)) === false;
 }
 
-function waiting(
-  shown: Shown,
-  stamp: string,
-  waits: readonly { readonly subject: Subject; readonly step: StepName; readonly for: readonly Verdict[] }[],
-): Lines {
+/** Why a step waits, and how often its bake time has restarted. Pure. */
+export function listWaitReasons({ for: open, restarts }: Wait): readonly string[] {
+  const reasons = open.map(({ says }) => says);
+  if (restarts === undefined) return reasons;
+  const restarted = `the bake time has restarted ${restarts.count === 1 ? 'once' : `${String(restarts.count)} times`}`;
+  return [...reasons, open.length === 0 ? `${restarted}, last because: ${restarts.because}` : restarted];
+}
+
+function waiting(shown: Shown, stamp: string, waits: readonly Wait[]): Lines {
   const said = waits
-    .map((wait) => ({ wait, text: wait.for.map(({ says }) => says).join('; ') }))
+    .map((wait) => ({ wait, text: listWaitReasons(wait).join('; ') }))
     .filter(({ wait, text }) => text !== '' && shown.waiting[key(wait)] !== text);
   return {
     lines: said.map(({ wait, text }) => line(stamp, wait.subject, wait.step, `waits: ${text}`)),

@@ -26,6 +26,19 @@ test('a long wait is shown with its reason once a minute, and then the halt', as
   expect(lines.join('\n')).not.toMatch(/✓|(unreachable|unhealthy) for/);
 });
 
+test('a bake time that restarts says how often and why', async () => {
+  const scenario = new Scenario({ seed: 7, nodes: 3, settings: { canaryBakeMs: 90_000 } });
+  const { service, time } = scenario.world;
+  const plan = await scenario.mustPlan('upgrade', '2');
+  for (const afterMs of [40_000, 60_000]) {
+    time.in(afterMs, () => service.wrongWays.set('kv-2', 'kv-3'));
+    time.in(afterMs + 4_000, () => service.wrongWays.clear());
+  }
+  expect((await renderRun(scenario, plan)).join('\n')).toMatch(
+    /kv-1 {2}waiting for .*: the bake time has restarted 2 times, last because: kv-2 not healthy yet/,
+  );
+});
+
 test('a removed node is not called healthy', async () => {
   const scenario = new Scenario({ seed: 7, nodes: 5 });
   const plan = { ...(await scenario.mustPlan('upgrade', '2')), resize: { from: 5, to: 3 } };

@@ -11,7 +11,7 @@ import {
 } from '@moult/rolling-upgrade/internal';
 import { leadershipOf } from './leadership.js';
 import { renameRoles, renameRolesInMessage, type RoleNames } from './role-names.js';
-import { clock } from './run-lines.js';
+import { clock, listWaitReasons } from './run-lines.js';
 
 /** A wait is shown after this time (ms), which is longer than a boot usually takes, and then at twice this interval. */
 const longWaitMs = 30_000;
@@ -67,12 +67,8 @@ export class ShortProgress {
       case 'recorded':
         return this.#describeFact(event.entry.fact) ?? this.#renameReason(event.entry.fact, unpadded);
       case 'waiting':
-        return event.waits.flatMap(({ subject, step, for: open }) =>
-          this.#describeWait(
-            subject,
-            step,
-            open.map(({ says }) => says),
-          ),
+        return event.waits.flatMap((wait) =>
+          this.#describeWait(wait.subject, wait.step, listWaitReasons(wait)),
         );
       case 'answered': {
         const { subject, effect, outcome } = event;

@@ -4,9 +4,9 @@ import type { MemberAnswer } from '@moult/rolling-upgrade';
 import type { ObservedMember, ObservedService } from '@moult/rolling-upgrade/internal';
 import type { PostgresClient } from '../client/client.js';
 import type { KeyValue } from '../client/keys.js';
-import { askAgain } from '../gather/ask-again.js';
 import { readMemberFacts } from '../gather/gather.js';
 import type { ClusterObservation, MemberFacts, MemberReport } from '../gather/observation.js';
+import { pageBytes, positionOf } from '../gather/position.js';
 import { guardIn, retentionOf } from '../guard/guard.js';
 import { consensusOf } from '../health/consensus.js';
 import { judge, mayLead } from '../health/judge.js';
@@ -20,9 +20,6 @@ import { OrderChecks } from './order-checks.js';
 import { cautionsOf, unsafeSettings } from './unsafe.js';
 
 type Queried = QueriedMember<PostgresClient, MemberFacts, readonly KeyValue[]>;
-
-/** The size of a WAL page in bytes. Replication lag is counted in pages, so that the engine's lag limit of 250 corresponds to 2 MB. */
-const pageBytes = 8_192;
 
 /** Queries PostgreSQL and Patroni on every member. */
 export function postgresObserver(
@@ -39,12 +36,7 @@ export function postgresObserver(
     },
     nameOf: ({ patroni }) => patroni.name,
     readSentinels: (client, limits) => client.readKeys(context.prefix, limits),
-    requery: (members, query) =>
-      askAgain(members, {
-        reportOf: (member) => member,
-        ask: (index) => query(members[index]?.label ?? ''),
-        signal: undefined,
-      }),
+    positionOf,
     assess: async ({ at, members }) => {
       const seen = { at, members: await withOrders(members, orders) };
       const consensus = consensusOf(seen);

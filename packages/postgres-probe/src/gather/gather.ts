@@ -1,8 +1,8 @@
 import type { CallOptions } from '@moult/member-probe';
-import { linkedSignal, reasonOf, reportOf } from '@moult/member-probe/internal';
+import { linkedSignal, queryInOrder, reasonOf, reportOf } from '@moult/member-probe/internal';
 import type { PostgresClient } from '../client/client.js';
 import type { OrderState } from '../client/order.js';
-import { askAgain } from './ask-again.js';
+import { positionOf } from './position.js';
 import type { ClusterObservation, MemberFacts, MemberReport } from './observation.js';
 
 /** Options of an observation. */
@@ -25,16 +25,12 @@ export async function look(
   const link = linkedSignal(options.signal);
   try {
     const inner = { ...options, signal: link.signal };
-    const reports = await Promise.all(clients.map((client) => askMember(client, inner)));
-    const members = await askAgain(reports, {
-      reportOf: (report) => report,
-      ask: (index) => {
-        const client = clients[index];
-        if (client === undefined) throw new Error(`there is no member ${String(index)}`);
-        return askMember(client, inner);
-      },
-      signal: link.signal,
-    });
+    const members = await queryInOrder(
+      clients,
+      (client) => askMember(client, inner),
+      positionOf,
+      link.signal,
+    );
     return { at, members };
   } finally {
     link.release();

@@ -10,8 +10,8 @@ export interface Consensus {
   /** The member list that most members report. A tie goes to the longest list. */
   readonly voters: readonly string[];
   readonly timeline: number | null;
-  /** The highest WAL position of any member, in bytes. */
-  readonly furthest: number;
+  /** The primary's WAL position in bytes, with which standbys are compared. Without a primary, the highest of any member. */
+  readonly leaderPosition: number;
 }
 
 /** Computes the majority view. */
@@ -27,7 +27,8 @@ export function consensusOf(seen: ClusterObservation): Consensus {
     ),
     voters: majorityVoters(facts.map(({ members }) => members.map(({ name }) => name).sort())),
     timeline: timelines.length === 0 ? null : Math.max(...timelines),
-    furthest: Math.max(0, ...facts.map(({ database }) => database.position)),
+    leaderPosition:
+      leader?.database.position ?? Math.max(0, ...facts.map(({ database }) => database.position)),
   };
 }
 

@@ -86,7 +86,7 @@ function timeline({ database }: MemberFacts, { consensus }: Standard): readonly 
 function lag(facts: MemberFacts, { consensus, bounds }: Standard): readonly MemberReason[] {
   const { position, receiver } = facts.database;
   const reached = isDelayed(facts) ? (receiver?.received ?? position) : position;
-  const entries = Math.max(0, consensus.furthest - reached);
+  const entries = Math.max(0, consensus.leaderPosition - reached);
   return entries > bounds.maxLag ? [{ kind: 'behind', entries, allowed: bounds.maxLag }] : [];
 }
 
@@ -114,7 +114,7 @@ function numbersOf(facts: MemberFacts, { consensus, bounds }: Standard): MemberN
     version: database.version,
     term: database.timeline,
     appliedIndex: database.position,
-    lag: Math.max(0, consensus.furthest - database.position),
+    lag: Math.max(0, consensus.leaderPosition - database.position),
     voters: members.map(({ name }) => name).sort(),
     leader: followed(facts, consensus, bounds.freshMs),
   };

@@ -10,7 +10,7 @@ import { replacementLives } from './gates/replacement.js';
 import { haltFor, haltForTerminated } from './halt-for.js';
 import { listMemberCauses } from './member-causes.js';
 import { keyOf, nodeSite, ownerOf, type Situation } from './site.js';
-import { advanceStreak, isSteady } from './streak.js';
+import { advanceBake, isSteady } from './streak.js';
 
 /** Decides the next action for one step of a node or of the cluster. */
 export function decideStep(situation: Situation, { subject, step }: Active, watch: Watch): Decided {
@@ -49,15 +49,30 @@ function settle(situation: Situation, subject: string, { step, state, watch }: U
   if (seen && step.seen === 'once') {
     return { decision: pass(subject, step, after), watch };
   }
-  if (step.seen === 'steadily') {
-    const streak = advanceStreak(watch[subject], seen, situation);
-    const watched = streak === null ? without(watch, subject) : { ...watch, [subject]: streak };
-    if (seen && isSteady(situation.plan, step.move, streak)) {
-      return { decision: pass(subject, step, after), watch: without(watch, subject) };
-    }
-    return { decision: stay(situation, subject, { step, state, verdicts: after }), watch: watched };
-  }
+  if (step.seen === 'steadily') return bake(situation, subject, { step, state, watch }, after);
   return { decision: actOrWait(situation, subject, { step, state, after }), watch };
+}
+
+function bake(
+  situation: Situation,
+  subject: string,
+  { step, state, watch }: Underway,
+  after: readonly Verdict[],
+): Decided {
+  const open = after.filter((verdict) => verdict.kind !== 'holds');
+  const failures = addMemberCauses(situation, open).map(({ says }) => says);
+  const streak = advanceBake(watch[subject], failures, situation);
+  if (open.length === 0 && isSteady(situation.plan, step.move, streak))
+    return { decision: pass(subject, step, after), watch: without(watch, subject) };
+  const decision = stay(situation, subject, { step, state, verdicts: after });
+  const restarts = streak?.restarts;
+  return {
+    decision:
+      decision.kind === 'wait' && restarts !== undefined
+        ? { ...decision, waits: decision.waits.map((wait) => ({ ...wait, restarts })) }
+        : decision,
+    watch: streak === null ? watch : { ...watch, [subject]: streak },
+  };
 }
 
 function actOrWait(

@@ -44,13 +44,22 @@ export interface Wait {
   readonly subject: Subject;
   readonly step: StepName;
   readonly for: readonly Verdict[];
+  /** Set once the step's bake time has restarted. */
+  readonly restarts?: Restarts;
 }
 
-/** Consecutive successful observations of a step that must stay healthy for some time. */
+/** How often a bake time has restarted, and the reason for the last time. */
+export interface Restarts {
+  readonly count: number;
+  readonly because: string;
+}
+
+/** Consecutive successful observations of a step that must stay healthy for some time. After a failed one, it has no passes. */
 export interface Streak {
   readonly passes: number;
   readonly since: number;
   readonly last: number;
+  readonly restarts?: Restarts;
 }
 
 /**

@@ -1,6 +1,7 @@
 import { maxAgeMs } from '../model/max-age.js';
 import type { Situation } from './site.js';
 import type { Move, Plan } from '../plan/plan.js';
+import { spanText } from '../model/time-text.js';
 import type { Streak } from './decision.js';
 
 /**
@@ -15,8 +16,25 @@ export function advanceStreak(
   if (!passed) return null;
   const { at } = observation;
   const gapMs = 2 * Math.max(maxAgeMs(settings, observation), settings.pollMs);
-  if (streak === undefined || at - streak.last > gapMs) return { passes: 1, since: at, last: at };
+  if (streak === undefined || streak.passes === 0 || at - streak.last > gapMs)
+    return { passes: 1, since: at, last: at };
   return at === streak.last ? streak : { ...streak, passes: streak.passes + 1, last: at };
+}
+
+/** Like {@link advanceStreak}, but counts how often a bake time that had begun has restarted. `failures` say why an observation has failed. */
+export function advanceBake(
+  before: Streak | undefined,
+  failures: readonly string[],
+  situation: Pick<Situation, 'observation' | 'plan'>,
+): Streak | null {
+  const after = advanceStreak(before, failures.length === 0, situation);
+  if (before === undefined) return after;
+  const streak = after ?? { ...before, passes: 0 };
+  if (before.passes === 0 || after?.since === before.since)
+    return { ...streak, ...(before.restarts && { restarts: before.restarts }) };
+  const gap = `${spanText(situation.observation.at - before.last)} passed between two observations`;
+  const because = after === null ? failures.join('; ') : gap;
+  return { ...streak, restarts: { count: (before.restarts?.count ?? 0) + 1, because } };
 }
 
 /**

@@ -1,5 +1,5 @@
 import { subjectOf } from '../journal/progress.js';
-import { answerOf } from '../model/health.js';
+import { answerOf, leaderIndexOf } from '../model/health.js';
 import type { MemberWork } from '../model/observation.js';
 import type { Move } from '../plan/plan.js';
 import { guestOf, movesOf, type NodeSite, nodeSite, type Situation } from './site.js';
@@ -48,6 +48,9 @@ function measureCatchUp({
 }: NodeSite): readonly MemberWork[] {
   const positionOf = (node: string): number | undefined =>
     answerOf(observation, node, settings.freshMs)?.appliedIndex;
-  const lag = Math.max(...nodes.map(({ name }) => positionOf(name) ?? 0)) - (positionOf(subject) ?? Infinity);
+  const standard =
+    leaderIndexOf(observation, settings.freshMs) ??
+    Math.max(...nodes.map(({ name }) => positionOf(name) ?? 0));
+  const lag = standard - (positionOf(subject) ?? Infinity);
   return lag > settings.maxLag ? [{ node: subject, task: 'catch up', done: -lag, says: 'catching up' }] : [];
 }

@@ -27,6 +27,22 @@ export function leaderOf(observation: Observation, freshMs: number): string | nu
   return leader;
 }
 
+/**
+ * The log index with which members are compared: that of the leader, which a driver reads before that of a member that seems to lag. So
+ * neither the leader lags, nor a member that was read before a faster one. Undefined unless the leader of the current term has answered,
+ * because a deposed one may be behind.
+ */
+export function leaderIndexOf(observation: Observation, freshMs: number): number | undefined {
+  const name = leaderOf(observation, freshMs);
+  const leader = name === null ? null : answerOf(observation, name, freshMs);
+  if (leader?.leader !== name) return undefined;
+  const isDeposed = observation.service.members.some(
+    ({ answer }) =>
+      answer.kind === 'answered' && answer.leader != null && (answer.term ?? 0) > (leader.term ?? 0),
+  );
+  return isDeposed ? undefined : leader.appliedIndex;
+}
+
 /** The message that a gate reports instead of a count of healthy members while {@link isElecting} holds. */
 export const electing = 'the cluster is electing a leader';
 

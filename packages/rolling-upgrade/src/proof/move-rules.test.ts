@@ -24,15 +24,6 @@ describe('while the volume and address move', () => {
     });
   });
 
-  test('an unreachable instance is not assumed to be stopped', async () => {
-    const here = await atStep('attach-volume');
-    const decision = here.decide((seen) => {
-      for (const guest of seen.guests)
-        if (guest.instance === 'i-001') guest.answer = { kind: 'silent', because: 'gone' };
-    });
-    expect(decision.kind).toBe('wait');
-  });
-
   test('an instance that is shutting down may still write, until it is terminated', async () => {
     const here = await atStep('attach-volume');
     const ending = (state: 'shutting-down' | 'terminated'): ReturnType<typeof here.decide> =>

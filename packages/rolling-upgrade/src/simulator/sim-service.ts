@@ -17,7 +17,7 @@ interface Member {
   lastUp: number;
 }
 
-/** How many entries a lagging member applies per tick. The cluster writes two per tick. */
+/** How many entries a lagging member applies per tick, in addition to the load. An idle cluster writes two per tick. */
 const catchUpPerTick = 200;
 
 /** The largest lag (entries) at which a member is healthy, as in the etcd driver. */
@@ -32,6 +32,8 @@ export class SimService {
   term = 0;
   index = 0;
   sentinelAt: number | null = null;
+  /** The entries that applications write per tick. Under load, each follower is read later than the leader, and has advanced meanwhile. */
+  load = 0;
   /** How many members a new cluster waits for. */
   formsWith: number;
   guard: Record<string, string> = { cleanup: 'true' };
@@ -167,13 +169,19 @@ export class SimService {
         term: this.term,
         leader: this.leader,
         voters: this.voters,
-        appliedIndex: disk.applied,
+        appliedIndex: disk.applied + this.#countWritesUntilRead(node, disk.applied),
         digest: 'same',
         member: `member-of-${disk.id}`,
         ...(this.data.keepsOldData(node) && { keepsOtherData: true }),
         sentinel: this.sentinelAt === null || disk.applied < this.sentinelAt ? 'missing' : 'readable',
       },
     };
+  }
+
+  /** The leader is read first, and then one follower per tick. */
+  #countWritesUntilRead(node: string, applied: number): number {
+    if (this.load === 0 || this.leader === null || node === this.leader || applied < this.index) return 0;
+    return this.load * ([...this.#members.keys()].indexOf(node) + 1);
   }
 
   #versionOn({ root }: Machine, node: string): string {
@@ -210,7 +218,7 @@ export class SimService {
     if (this.voters.length === 0 && ready === this.formsWith) this.#form();
     this.#elect(now);
     if (this.leader === null) return;
-    this.index += 2;
+    this.index += 2 + this.load;
     for (const member of this.#members.values()) this.#replicate(member);
     if (this.guard['cleanup'] !== 'false') this.#prune(now);
     this.#admit(now);
@@ -249,7 +257,7 @@ export class SimService {
     if (disk === undefined || this.#servingMachine(member) === null) return;
     if (this.heldBack.has(member.node.name)) return;
     this.data.withoutData.delete(member.node.name);
-    disk.applied = Math.min(this.index, disk.applied + catchUpPerTick);
+    disk.applied = Math.min(this.index, disk.applied + catchUpPerTick + this.load);
   }
 
   #prune(now: number): void {

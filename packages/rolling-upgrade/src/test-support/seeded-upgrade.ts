@@ -9,7 +9,7 @@ export interface SeededResult {
 }
 
 /**
- * Runs one upgrade whose size, strategy, latencies and faults derive from the seed: throttling, lost responses, up to two kills, and a
+ * Runs one upgrade whose size, strategy, load, latencies and faults derive from the seed: throttling, lost responses, up to two kills, and a
  * temporarily lost member. The same seed gives the same journal, byte for byte.
  */
 export async function seededUpgrade(seed: number): Promise<SeededResult> {
@@ -26,6 +26,7 @@ export async function seededUpgrade(seed: number): Promise<SeededResult> {
     ...setup,
     settings: setup.profile === ec2 ? { bakeMs: 6_000, canaryBakeMs: 9_000 } : {},
   });
+  if (seed % 2 === 1) scenario.world.service.load = 300;
   const plan = await scenario.mustPlan('upgrade', '2');
   const noise = { throttle: chance(0.5) ? random() * 0.1 : 0, loseShare: chance(0.5) ? random() * 0.1 : 0 };
   const kill = (): Faults => ({

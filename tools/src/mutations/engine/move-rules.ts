@@ -18,9 +18,30 @@ export const moveRules: readonly Mutation[] = [
   {
     rule: 'an unreachable instance is not considered fenced',
     file: 'decide/gates/fenced.ts',
-    find: "|| guest.answer.kind === 'silent') return false",
-    put: "|| guest.answer.kind === 'silent') return true",
-    test: [tests, 'an unreachable instance is not assumed to be stopped'],
+    find: "state === 'running' && hasLostAddressAndVolume(here)",
+    put: 'true',
+    test: ['proof/silent-old-instance.test.ts', 'is not fenced'],
+  },
+  {
+    rule: 'an unreachable instance is not fenced before its address moves',
+    file: 'decide/gates/fenced.ts',
+    find: "move !== undefined && move.kind !== 'started' &&",
+    put: '',
+    test: ['proof/silent-old-instance.test.ts', 'before its address moves'],
+  },
+  {
+    rule: 'an unreachable instance is not fenced while it has the volume',
+    file: 'decide/gates/fenced.ts',
+    find: "&& volumeReleased(here).kind === 'holds'",
+    put: '',
+    test: ['proof/silent-old-instance.test.ts', 'shows the volume on it'],
+  },
+  {
+    rule: 'a deposed leader is no standard for lag',
+    file: 'model/health.ts',
+    find: 'isDeposed ? undefined :',
+    put: '',
+    test: ['proof/busy-cluster.test.ts', 'a deposed leader'],
   },
   {
     rule: 'an instance that is shutting down may still write',

@@ -1,4 +1,4 @@
-import { answerOf, electing, isElecting, isHealthyVoter } from '../../model/health.js';
+import { answerOf, electing, isElecting, isHealthyVoter, leaderIndexOf } from '../../model/health.js';
 import { asSet } from '../../model/index-of.js';
 import type { MemberAnswer } from '../../model/observation.js';
 import { holds, no, notApplicable, notYet, type Verdict } from '../../journal/verdict.js';
@@ -83,8 +83,11 @@ export function caughtUp(here: NodeSite): Verdict {
   if (own(here)?.waitsFor?.[0] !== undefined) return nothingPending(here);
   const mine = own(here)?.appliedIndex;
   if (mine === undefined) return notYet('caught-up', 'it does not answer');
-  const lag = Math.max(...answers(here).map((answer) => answer.appliedIndex ?? Infinity)) - mine;
-  const { maxLag } = here.plan.settings;
+  const { freshMs, maxLag } = here.plan.settings;
+  const standard =
+    leaderIndexOf(here.observation, freshMs) ??
+    Math.max(...answers(here).map((answer) => answer.appliedIndex ?? Infinity));
+  const lag = Math.max(0, standard - mine);
   const says = `${String(lag)} ${lag === 1 ? 'entry' : 'entries'} behind, ${String(maxLag)} allowed`;
   return lag <= maxLag ? holds('caught-up', says) : notYet('caught-up', says, { lag, maxLag });
 }

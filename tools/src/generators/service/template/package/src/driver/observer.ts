@@ -24,6 +24,10 @@ export function observer(
       return { ...status, kind: 'answered', voters: status.voters.toSorted() };
     },
     nameOf: ({ name }) => name,
+    positionOf: ({ name, leader, term, appliedIndex }) => ({
+      index: appliedIndex,
+      leaderTerm: leader === name ? term : null,
+    }),
     readSentinels: (client, limits) => client.readPrefix(context.prefix, limits),
     assess: async (seen) => {
       const all = answersOf(seen);

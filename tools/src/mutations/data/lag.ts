@@ -1,0 +1,51 @@
+import type { DataInvariant } from '../mutation.js';
+
+const health = 'packages/member-probe/src/health';
+const tests = `${health}/requery-lagging.test.ts`;
+const postgresTests = 'packages/postgres-probe/src/gather/position.test.ts';
+
+/** Invariants of the health of a busy cluster. */
+export const lagInvariants: readonly DataInvariant[] = [
+  {
+    id: 'lag',
+    rules: [
+      {
+        rule: 'members are compared with the leader',
+        file: `${health}/consensus.ts`,
+        find: 'current?.index ??',
+        put: '',
+        test: [tests, 'compared with the leader'],
+      },
+      {
+        rule: 'a deposed leader is no standard',
+        file: `${health}/consensus.ts`,
+        find: '&& view.term === term',
+        put: '',
+        test: [tests, 'a deposed or unreachable leader'],
+      },
+      {
+        rule: 'standbys are compared with the primary',
+        file: 'packages/postgres-probe/src/health/consensus.ts',
+        find: 'leader?.database.position ??',
+        put: '',
+        test: [postgresTests, 'all members are healthy'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'a driver queries a member that seems to lag again',
+        file: 'packages/member-probe/src/driver/observe.ts',
+        find: 'observer.positionOf?.(member.answer) ?? null',
+        put: 'null',
+        test: [postgresTests, 'are queried again'],
+      },
+      {
+        rule: 'a described service queries it again',
+        file: 'packages/described-service/src/observe.ts',
+        find: 'position: later.position',
+        put: '',
+        test: ['packages/described-service/src/observe.test.ts', 'seems to lag'],
+      },
+    ],
+  },
+];

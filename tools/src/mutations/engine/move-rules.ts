@@ -20,7 +20,7 @@ export const moveRules: readonly Mutation[] = [
     file: 'decide/gates/fenced.ts',
     find: "state === 'running' && hasLostAddressAndVolume(here)",
     put: 'true',
-    test: ['proof/silent-old-instance.test.ts', 'is not fenced'],
+    test: ['proof/silent-old-instance.test.ts', 'shows the volume on it'],
   },
   {
     rule: 'an unreachable instance is not fenced before its address moves',

@@ -33,6 +33,8 @@ test('apply creates a defined cluster, is killed in its upgrade, and resumes wit
   expect(resumed).toContain('a second plan finds nothing to change');
   expect((await lab.instances()).filter((id) => instances.includes(id))).toEqual([]);
   expect(await lab.volumes()).toEqual(volumes);
+  // Each snapshot was saved on a follower's volume.
+  expect(await team.moult('journal dev --json')).toMatch(/"from": ?"the volume of etcd-\d"/);
   expect(await lab.census()).toMatchObject({ instance: 3, volume: 3, 'root volume': 3 });
   await using cluster = await lab.openForObservation();
   expect(await clusterValues(etcd, cluster.reach).missing(values)).toEqual([]);

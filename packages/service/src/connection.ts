@@ -52,6 +52,8 @@ export interface NodeScript {
   /** The script's arguments (`$1`, `$2` and so on). They are visible in the node's process list. */
   readonly arguments?: readonly string[];
   readonly deadlineMs: number;
+  /** Receives the standard output instead of the result, at its own pace. The deadline then limits only the time without output. */
+  readonly onOutput?: (bytes: Uint8Array) => Promise<void>;
 }
 
 /** The exit code of a script, and the last 64 KiB of each output. */

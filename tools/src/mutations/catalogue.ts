@@ -31,7 +31,7 @@ import { mongodbInvariants } from './data/mongodb.js';
 import { isolationInvariants } from './data/isolation.js';
 import { kafkaInvariants } from './data/kafka.js';
 import { localSecretInvariants } from './data/local-secrets.js';
-import { lagInvariants } from './data/lag.js';
+import { busyClusterInvariants } from './data/busy-clusters.js';
 import { roleInvariants } from './data/roles.js';
 import { newNodeInvariants } from './data/new-nodes.js';
 import { newerRecordInvariants } from './data/newer-records.js';
@@ -131,7 +131,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...kafkaInvariants,
   ...isolationInvariants,
   ...roleInvariants,
-  ...lagInvariants,
+  ...busyClusterInvariants,
   ...newNodeInvariants,
   ...archiveInvariants,
   ...productionInvariants,

@@ -23,11 +23,35 @@ export async function runScript(session: SshSession, script: NodeScript): Promis
   const { text: input, arguments: words = [], deadlineMs } = script;
   // "-s" reads the script from standard input; the words after it are its arguments.
   const command = ['sudo -n sh -s --', ...words.map(quoted)].join(' ');
+  if (script.onOutput !== undefined) return streamScript(session, command, script);
   const running = session.exec(command, { input, deadlineMs });
   runningScripts.set(session, Promise.allSettled([waitForScripts(session), running]));
   const { ended, stdout, stderr } = await running;
   if (ended.kind === 'exited') return { code: ended.code, stdout, stderr };
   throw new Error(`${session.target.name} did not answer (${ended.kind}): ${lastLine(stderr)}`);
+}
+
+async function streamScript(
+  session: SshSession,
+  command: string,
+  { text: input, deadlineMs, onOutput }: NodeScript,
+): Promise<ScriptResult> {
+  const { name } = session.target;
+  const silence = new AbortController();
+  using timer = setTimeout(() => silence.abort(new Error(`${name} has stopped sending output`)), deadlineMs);
+  let stderr = '';
+  const ended = await session.stream?.(command, {
+    input,
+    signal: silence.signal,
+    onOutput: (bytes, stream) => {
+      timer.refresh();
+      if (stream === 'stdout') return onOutput?.(bytes);
+      stderr = (stderr + Buffer.from(bytes).toString()).slice(-65_536);
+      return undefined;
+    },
+  });
+  if (ended?.kind === 'exited') return { code: ended.code, stdout: '', stderr };
+  throw new Error(`${name} did not answer (${ended?.kind ?? 'no stream'}): ${lastLine(stderr)}`);
 }
 
 /**

@@ -105,7 +105,7 @@ export interface UploadedFile {
 export interface SshSession extends AsyncDisposable {
   readonly target: SshTarget;
   exec(command: string, options: ExecOptions): Promise<CommandResult>;
-  /** Runs a command, or else the login shell, without a deadline. If it rejects, dispose of the session to close the channel. */
+  /** Runs a command, or else the login shell, without a deadline. */
   stream?(command: string | undefined, options: StreamOptions): Promise<CommandExit>;
   /** Opens a TCP stream from the host, for example to a service that listens on its loopback interface. */
   forward(host: string, port: number): Promise<Duplex>;

@@ -11,6 +11,7 @@ export function streamOn(
   { input = '', onOutput, terminal, signal }: StreamOptions,
 ): Promise<CommandExit> {
   let abort: () => void;
+  let opened: ClientChannel | undefined;
   return new Promise<CommandExit>((resolve, reject) => {
     abort = () => reject(signal.reason as Error);
     signal.throwIfAborted();
@@ -25,6 +26,7 @@ export function streamOn(
         reject(error);
         return;
       }
+      opened = channel;
       let ended: CommandExit = { kind: 'connection-lost' };
       const copied = Promise.all([copy(channel, 'stdout'), copy(channel.stderr, 'stderr')]);
       channel.on('exit', (code: number | null, name?: string) => {
@@ -43,5 +45,9 @@ export function streamOn(
     };
     if (command === undefined) client.shell(pty, begin);
     else client.exec(command, { pty }, begin);
-  }).finally(() => signal.removeEventListener('abort', abort));
+  }).finally(() => {
+    signal.removeEventListener('abort', abort);
+    // Unread output would keep the channel of an abandoned command open.
+    opened?.resume().close();
+  });
 }

@@ -6,6 +6,7 @@ import { type Credentials, type Login, newLogin } from '../client/login.js';
 import { createLazyLogin } from '../client/lazy-login.js';
 import { etcdSecretNames } from '../secrets/new-etcd-secrets.js';
 import { credentialsOf } from '../secrets/passwords.js';
+import { stageSnapshots } from '../snapshot/stage.js';
 import { httpTransport } from '../transport/http-transport.js';
 import type { Transport } from '../transport/transport.js';
 
@@ -31,7 +32,13 @@ export async function openTransport(
 export async function connectToEtcd(reach: EtcdReach, node: string): Promise<EtcdClient> {
   if (reach.adopted === undefined) {
     const transport = await openTransport(reach, node, await readOperatorTls(reach));
-    return etcdClient(transport, { login: loginOf(reach), deadlineMs: memberDeadlineMs(reach) });
+    const client = etcdClient(transport, { login: loginOf(reach), deadlineMs: memberDeadlineMs(reach) });
+    const { run } = reach;
+    if (run === undefined) return client;
+    const staging = { node, run, readLogin: () => readRootLogin(reach) };
+    return Object.assign(client, {
+      receiveSnapshot: stageSnapshots(staging, client.receiveSnapshot.bind(client)),
+    });
   }
   const { address, ...options } = await reach.adopted.endpoint(node);
   const transport = httpTransport(address, { ...options, label: node });
@@ -72,12 +79,14 @@ export function loginOf(reach: EtcdReach): Login {
   const login =
     given !== undefined
       ? newLogin({ name: given.user ?? '', password: given.secret })
-      : createLazyLogin(async (): Promise<Credentials | null> => {
-          const secrets = await reach.operatorOnly?.();
-          return secrets === undefined ? null : credentialsOf('root', secrets);
-        });
+      : createLazyLogin(() => readRootLogin(reach));
   logins.set(reach, login);
   return login;
+}
+
+async function readRootLogin(reach: EtcdReach): Promise<Credentials | null> {
+  const secrets = await reach.operatorOnly?.();
+  return secrets === undefined ? null : credentialsOf('root', secrets);
 }
 
 /** The operator's client certificate, and the CA that verifies members. */

@@ -11,7 +11,7 @@ import { type Caller, withAnswer } from './ask.js';
 import { EtcdRefused } from './refusal.js';
 
 /** The default size limit of a snapshot: twice etcd's suggested maximum quota of 8 GiB, which a full database exceeds. */
-const defaultMaxSnapshotBytes: number = 16 * 1024 ** 3;
+export const defaultMaxSnapshotBytes: number = 16 * 1024 ** 3;
 
 /** How long a snapshot's download may receive nothing (ms). etcd streams its database file as it reads it. */
 const stallMs = 120_000;

@@ -6,6 +6,7 @@ import type { ListedMember } from '../client/members.js';
 import { ownName } from '../health/names.js';
 import { writeSentinel } from '../sentinel/sentinel.js';
 import { saveSnapshot } from '../snapshot/save.js';
+import { chooseSnapshotSource } from './snapshot-source.js';
 import { etcdObserver } from './observe.js';
 import type { EtcdDriverOptions } from './options.js';
 import { isTransient } from './outcome.js';
@@ -25,11 +26,18 @@ export function etcdDriver(options: EtcdDriverOptions): ServiceDriver {
         ? { kind: 'refused', because: written.because }
         : written.sentinel.revision;
     },
-    backup: async (client, wanted, limits) => {
-      const verdict = await saveSnapshot(client, options.snapshots, wanted, limits);
+    backup: async (leader, wanted, limits) => {
+      const source = await chooseSnapshotSource(context, leader, wanted.atLeast);
+      const origin: Record<string, string> = {};
+      const receiveSnapshot: EtcdClient['receiveSnapshot'] = async (sink, more) => {
+        const received = await source.receiveSnapshot(sink, more);
+        origin['from'] = received.isStaged === true ? `the volume of ${source.label}` : source.label;
+        return received;
+      };
+      const verdict = await saveSnapshot({ receiveSnapshot }, options.snapshots, wanted, limits);
       if (verdict.kind === 'bad') return verdict;
       const hash = verdict.hash.toString(16).padStart(8, '0');
-      return { kind: 'good', index: verdict.revision, details: { keys: verdict.keys, hash } };
+      return { kind: 'good', index: verdict.revision, details: { keys: verdict.keys, hash, ...origin } };
     },
     isTransient,
   });

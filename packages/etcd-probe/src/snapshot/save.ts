@@ -8,7 +8,7 @@ import { inspectSnapshot, type SnapshotVerdict } from './inspect.js';
  * it reaches the requested revision.
  */
 export function saveSnapshot(
-  client: EtcdClient,
+  client: Pick<EtcdClient, 'receiveSnapshot'>,
   store: SnapshotStore,
   wanted: { readonly name: string; readonly atLeast: number },
   options: CallOptions = {},

@@ -15,6 +15,8 @@ export interface FakeOptions {
   readonly status?: (node: string) => Readonly<Record<string, unknown>>;
   /** Extra entries for both members' member lists. */
   readonly listed?: readonly Readonly<Record<string, unknown>>[];
+  /** The keys that every read returns, as the JSON gateway encodes them. */
+  readonly entries?: readonly Readonly<Record<string, string>>[];
   readonly extra?: Say;
 }
 
@@ -24,11 +26,13 @@ export interface FakeCluster {
   /** The paths of all requests except the read-only ones of an observation. */
   readonly changes: () => readonly string[];
   readonly asked: () => number;
+  /** The members that have received a request for this path. */
+  readonly membersAsked: (path: string) => readonly string[];
 }
 
 const readPaths = /status|member\/list|range|health|livez|HashKV/;
 const none: SnapshotStore = {
-  keep: () => Promise.reject(new Error('not here')),
+  keep: (_, fill) => fill({ write: () => Promise.resolve() }),
   open: () => Promise.resolve(null),
   discard: () => Promise.resolve(),
 };
@@ -65,6 +69,8 @@ export function fakeCluster(options: FakeOptions = {}): FakeCluster {
     driver,
     changes: () => paths().filter((path) => !readPaths.test(path)),
     asked: () => paths().length,
+    membersAsked: (path) =>
+      [...members].flatMap(([node, { requests }]) => (requests.some((one) => one.path === path) ? node : [])),
   };
 }
 
@@ -96,7 +102,7 @@ function say(
         },
       };
     case '/v3/kv/range':
-      return { json: { header, kvs: [], count: '0' } };
+      return { json: { header, kvs: options.entries ?? [], count: '0' } };
     case '/health':
       return { json: { health: 'true' } };
     default:

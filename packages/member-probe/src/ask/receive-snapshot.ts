@@ -11,6 +11,8 @@ export interface SnapshotReceived {
   readonly bytes: number;
   /** The SHA-256 of the received bytes, in hexadecimal. */
   readonly sha256: string;
+  /** Set if the member first saved it on its own volume. */
+  readonly isStaged?: true;
 }
 
 /** A function that consumes the body of a snapshot download, chunk by chunk. */

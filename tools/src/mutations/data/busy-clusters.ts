@@ -4,8 +4,8 @@ const health = 'packages/member-probe/src/health';
 const tests = `${health}/requery-lagging.test.ts`;
 const postgresTests = 'packages/postgres-probe/src/gather/position.test.ts';
 
-/** Invariants of the health of a busy cluster. */
-export const lagInvariants: readonly DataInvariant[] = [
+/** Invariants of a busy cluster. */
+export const busyClusterInvariants: readonly DataInvariant[] = [
   {
     id: 'lag',
     rules: [
@@ -45,6 +45,27 @@ export const lagInvariants: readonly DataInvariant[] = [
         find: 'position: later.position',
         put: '',
         test: ['packages/described-service/src/observe.test.ts', 'seems to lag'],
+      },
+    ],
+  },
+  {
+    id: 'snapshot-room',
+    rules: [
+      {
+        rule: "etcd's snapshot never fills the volume",
+        file: 'packages/etcd-probe/src/snapshot/stage.ts',
+        find: '2 * $(stat',
+        put: '0 * $(stat',
+        test: ['packages/etcd-probe/src/snapshot/stage.test.ts', 'without room'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'the snapshot comes from a follower',
+        file: 'packages/etcd-probe/src/driver/driver.ts',
+        find: 'await chooseSnapshotSource(context, leader, wanted.atLeast)',
+        put: 'leader',
+        test: ['packages/etcd-probe/src/driver/snapshot-source.test.ts', 'from a follower'],
       },
     ],
   },

@@ -34,9 +34,11 @@ export const adoptedReadActions: readonly string[] = [
   'DescribeImages',
   'DescribeInstanceAttribute',
   'DescribeInstances',
+  'DescribeInstanceStatus',
   'DescribeKeyPairs',
   'DescribeReplaceRootVolumeTasks',
   'DescribeSnapshots',
   'DescribeVolumes',
+  'DescribeVolumeStatus',
   'GetConsoleOutput',
 ].map((action) => `ec2:${action}`);

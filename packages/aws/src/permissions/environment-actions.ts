@@ -40,6 +40,7 @@ export const environmentActions: readonly NeededAction[] = [
     commands: ['DescribeInstanceConnectEndpointsCommand'],
     on: 'asked where allowed',
   },
+  { action: 'ec2:DescribeInstanceStatus', commands: ['DescribeInstanceStatusCommand'], on: 'any' },
   {
     action: 'ec2:DescribeInstanceTypeOfferings',
     commands: ['DescribeInstanceTypeOfferingsCommand'],

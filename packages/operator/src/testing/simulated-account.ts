@@ -61,6 +61,8 @@ export class SimulatedAccount {
   readonly store: RecordedSession['store'];
   /** The release of each version of the launch template. Default: `infra-vN` for the version N. */
   readonly releases: Map<number, string> = new Map();
+  /** The instances that fail EC2's system status check. */
+  readonly impairedInstances: string[] = [];
   /** The size (GiB) of each volume that was modified without Terraform. */
   readonly modifiedSizes: Map<string, number> = new Map();
   /** The simulator's ports for the current command. */
@@ -153,6 +155,13 @@ export class SimulatedAccount {
           })),
       }),
       DescribeVolumesModificationsCommand: () => ({}),
+      DescribeVolumeStatusCommand: () => ({}),
+      DescribeInstanceStatusCommand: () => ({
+        InstanceStatuses: this.impairedInstances.map((InstanceId) => ({
+          InstanceId,
+          SystemStatus: { Status: 'impaired' },
+        })),
+      }),
       ModifyVolumeCommand: ({ VolumeId, Size }: { VolumeId: string; Size: number }) => {
         this.modifiedSizes.set(VolumeId, Size);
         return {};

@@ -17,6 +17,7 @@ import { formatNodeHints } from '../../messages/ssh-command.js';
 import { printClusterStatus, type RunStatus } from '../../rollout/status.js';
 import type { OpenAdopted, OpenProvisioned } from '../command.js';
 import type { ClusterStatus, NodeStatus } from '../results.js';
+import { readEc2Warnings } from './ec2-status.js';
 import { chooseBackupLimit, readMonitoring, readReleaseBackup } from './monitoring.js';
 import type { MemberSession } from '../../provisioned/session/cluster-session.js';
 import { type WithStepTexts, withStepTexts } from '../../messages/command-hints.js';
@@ -37,9 +38,12 @@ export async function runProvisioned(
     const { cluster } = details;
     if (cluster === null) return details;
     const nodes = cluster.nodes.flatMap(({ node, role }) => (role === 'silent' ? [] : node));
-    const warnings = (
-      await Promise.all(startProtectionChecks(opened, { stack: managed.stack, nodes }))
-    ).flat();
+    const placed = cluster.nodes.filter(({ instance }) => instance !== 'none');
+    const checks = [
+      readEc2Warnings(session.clients.ec2Reads, placed, session.hints),
+      ...startProtectionChecks(opened, { stack: managed.stack, nodes }),
+    ];
+    const warnings = (await Promise.all(checks)).flat();
     for (const warning of warnings) session.say(`warning: ${warning}`);
     session.say(formatNodeHints(session.hints));
     const monitoring = await (definition === null
@@ -79,7 +83,9 @@ export function runAdopted(adopted: OpenAdopted): Promise<StatusResult> {
   const { definition, account } = adopted;
   return withManagedAdopted(adopted, {}, async (managed) => {
     const outdated = definition === null ? [] : await readOutdatedWorkflows(definition.invocation.folder);
-    for (const warning of outdated) account.say(`warning: ${warning}`);
+    const placed = adopted.cluster.nodes.map((one) => ({ ...one, node: one.name }));
+    for (const warning of [...outdated, ...(await readEc2Warnings(account.clients.ec2Reads, placed))])
+      account.say(`warning: ${warning}`);
     const status = await printClusterStatus(managed.forCommand('read'));
     return { ...withStepTexts(status), nodes: listAdoptedNodes(status) };
   });

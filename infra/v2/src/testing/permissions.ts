@@ -10,6 +10,9 @@ export interface Compared {
 
 /** Actions that an operator needs only in situations that the recorded life cycle does not cover. */
 const onlyElsewhere: ReadonlySet<string> = new Set([
+  // `status` reads EC2's status checks.
+  'ec2:DescribeInstanceStatus',
+  'ec2:DescribeVolumeStatus',
   // Checks for an unfinished modification before a data volume is changed.
   'ec2:DescribeVolumesModifications',
   // Clears DeleteOnTermination if it was set on a data volume.

@@ -54,7 +54,7 @@ async function synthesiseRelease(
 ): Promise<unknown> {
   const folder = await mkdtemp(join(tmpdir(), `${release.name}-`));
   try {
-    return JSON.parse(await readFile(join(release.synthesise(spec, folder), 'cdk.tf.json'), 'utf8'));
+    return JSON.parse(await readFile(join(await release.synthesise(spec, folder), 'cdk.tf.json'), 'utf8'));
   } finally {
     await rm(folder, { recursive: true, force: true });
   }

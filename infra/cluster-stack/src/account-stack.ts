@@ -10,6 +10,7 @@ import { LocalBackend, S3Backend, TerraformStack } from 'cdktf';
 import type { Construct } from 'constructs';
 import { ignoredChanges } from './left-as-found.js';
 import { regionSettings, trustEc2 } from './region.js';
+import { defaultProfile } from './role-names.js';
 
 /** The one-time setup of an AWS account in one region. */
 export interface AccountSpec {
@@ -99,6 +100,3 @@ export class AccountStack extends TerraformStack {
     if (spec.adopt.includes('profile')) profile.importFrom(defaultProfile);
   }
 }
-
-/** The instance profile without permissions, for launches that specify no other. */
-export const defaultProfile = 'default_instance_profile';

@@ -3,7 +3,7 @@ import { Construct } from 'constructs';
 import type { NodePlan } from './address-plan.js';
 import type { ClusterSpec } from './cluster-spec.js';
 import { ignoredChanges } from './left-as-found.js';
-import { tagKeys } from './tags.js';
+import { tagKeys } from './tag-keys.js';
 
 /** One encrypted data volume per node. It outlives instances and, except in throwaway environments, Terraform may not destroy it. */
 export class DataVolumes extends Construct {

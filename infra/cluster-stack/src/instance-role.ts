@@ -6,21 +6,9 @@ import { Construct } from 'constructs';
 import { ignoredChanges } from './left-as-found.js';
 import { buildParameterDenial } from './parameter-denial.js';
 import { partitionOf, trustEc2 } from './region.js';
+import { regionalRole } from './role-names.js';
 
 type ClusterPlace = Readonly<Record<'cluster' | 'environment' | 'region', string>>;
-
-/** The role name of a new cluster. It includes the region, because IAM names are global, and fits IAM's limit of 64 characters. */
-export function regionalRole({
-  environment,
-  cluster,
-  region,
-}: {
-  readonly environment: string;
-  readonly cluster: string;
-  readonly region: string;
-}): string {
-  return `${environment}-${cluster}-${region}`;
-}
 
 /** The instance role. An instance may find its peers, read its own cluster's secrets, and use its archive. */
 export class InstanceRole extends Construct {

@@ -8,7 +8,7 @@ import { instanceStatements } from './instance-role.js';
 import { ignoredChanges } from './left-as-found.js';
 import type { Network } from './network.js';
 import { partitionOf } from './region.js';
-import { tagKeys } from './tags.js';
+import { tagKeys } from './tag-keys.js';
 
 interface IsolationProps extends Pick<ClusterSpec, 'cluster' | 'environment' | 'region'> {
   readonly name: string;

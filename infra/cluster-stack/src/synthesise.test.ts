@@ -2,7 +2,7 @@ import util from 'node:util';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { z } from 'zod';
 import { type ClusterSpec, clusterSpecSchema } from './cluster-spec.js';
-import { regionalRole } from './instance-role.js';
+import { regionalRole } from './role-names.js';
 import { spec, synthesise } from './testing/synthesised.js';
 
 const throwaway: ClusterSpec = { ...spec, lifetime: { kind: 'throwaway', expires: '2026-01-01T00:00:00Z' } };

@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { enableCompileCache } from 'node:module';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { cleanValue } from '@moult/service/internal';
@@ -53,6 +54,10 @@ function useProjectHome(program: Program, folder: string): void {
   const given = cleanValue(process.env['MOULT_HOME'] ?? '');
   const home = resolve(folder, given === '' ? '.moult' : given);
   loadFoundTools(home);
+  // Compiling the bundle is a third of a command's start-up time. Node.js's own folder is in /tmp, where another user could plant code,
+  // and the commands that become root would leave files that the user cannot delete.
+  if (existsSync(home) && !['local-cloud', 'rehearse'].includes(program.name))
+    enableCompileCache(join(home, 'compile-cache'));
   if (program.name === 'rehearse' && folder !== process.cwd()) process.env['MOULT_HOME'] = home;
 }
 

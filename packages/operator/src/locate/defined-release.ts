@@ -1,4 +1,4 @@
-import { synthesiseCluster } from '@moult/cluster-stack';
+import { loadSynthesis } from '@moult/cluster-stack/internal';
 import { type ConfiguredSettings, requireCapability, type ServiceDefinition } from '@moult/service';
 import { imageIdentity, type ResolvedCluster } from '../definition/resolved.js';
 import { moultBuild } from '../definition/moult-build.js';
@@ -24,7 +24,7 @@ export function toDeployment(
     ...(clusterSettings && { clusterSettings }),
     ...(archive && { archive }),
     userData: '#!/bin/sh\n',
-    synthesise: synthesiseCluster,
+    synthesise: async (spec, outdir) => (await loadSynthesis()).synthesiseCluster(spec, outdir),
     stack: {
       tags,
       volumeType: volume.type,

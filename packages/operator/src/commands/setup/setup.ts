@@ -2,7 +2,7 @@ import { mkdir, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { GetBucketEncryptionCommand, GetBucketLifecycleConfigurationCommand } from '@aws-sdk/client-s3';
 import { type Clients, findProfile, packageCommand } from '@moult/aws/internal';
-import { type AccountSpec, defaultProfile, synthesiseAccount } from '@moult/cluster-stack/internal';
+import { type AccountSpec, defaultProfile, loadSynthesis } from '@moult/cluster-stack/internal';
 import type { CloudAccess } from '../../account/cloud-access.js';
 import { readStackState } from '../../provisioned/session/stack-state.js';
 import { defaultStateBucket } from '../../account/default-state-bucket.js';
@@ -111,7 +111,7 @@ async function apply(
   await keepOutOfGit(say, parts.home, home);
   await mkdir(home, { recursive: true, mode: 0o700 });
   const { binary, env } = findTerraform(process.env);
-  const folder = synthesiseAccount(spec, home);
+  const folder = (await loadSynthesis()).synthesiseAccount(spec, home);
   const terraform = new Terraform({
     binary,
     folder,

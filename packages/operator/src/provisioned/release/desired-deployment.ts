@@ -31,7 +31,7 @@ export interface DesiredDeployment {
   /** The ports that instances serve to network clients. Omit if there are none: `--clients` is then refused. */
   readonly clientPorts?: readonly ClientPort[];
   /** Writes the Terraform configuration below `outdir`, and returns the folder to run Terraform in. */
-  readonly synthesise: (spec: ClusterSpec, outdir: string) => string;
+  readonly synthesise: (spec: ClusterSpec, outdir: string) => Promise<string> | string;
   /** `tokens`: new clusters require authentication. A cluster upgraded from the previous release is unchanged until an operator enables it. */
   readonly access?: 'tokens';
   /** Additional Terraform settings, such as tags and the volume type. */

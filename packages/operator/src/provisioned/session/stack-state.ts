@@ -2,8 +2,12 @@ import { tryParseJson } from '@moult/service';
 import { createHash } from 'node:crypto';
 import type { S3Client } from '@aws-sdk/client-s3';
 import { tryParseRecord } from '@moult/aws/internal';
-import { clusterDescriptionSchema } from '@moult/cluster-stack';
-import { type ClusterDescription, listStayingNodes, parseNodeNumber } from '@moult/cluster-stack/internal';
+import {
+  type ClusterDescription,
+  clusterDescriptionSchema,
+  listStayingNodes,
+  parseNodeNumber,
+} from '@moult/cluster-stack/internal';
 import { z } from 'zod';
 import { type TerraformState, terraformStateSchema } from '../../state/terraform-state-schema.js';
 import { readObject } from '../../account/read-object.js';

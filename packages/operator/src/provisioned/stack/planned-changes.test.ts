@@ -124,7 +124,7 @@ async function findShownPlan() {
     signals: { leave: signal, stop: signal },
     still: () => Promise.resolve(),
   });
-  const folder = workspace.synthesise(spec, join(session.folder, 'terraform'));
+  const folder = await workspace.synthesise(spec, join(session.folder, 'terraform'));
   return findApplicablePlan(workspace, session.clients, {
     folder,
     spec,

@@ -2,7 +2,8 @@ import { answersOf, readVersion } from '@moult/member-probe';
 import { compareVersions } from '@moult/member-probe/internal';
 import type { UnsafeSetting } from '@moult/rolling-upgrade/internal';
 import type { ClusterObservation, MemberFacts } from '../gather/observation.js';
-import { type Consensus, findUpstreamStandby, isDelayed } from '../health/consensus.js';
+import { type Consensus, findUpstreamStandby } from '../health/consensus.js';
+import { isDelayed } from '../gather/position.js';
 import { synchronousMode } from '../health/judge.js';
 import { type ClusterOrigin, formatPatronictl, formatPsql } from '../health/printed-commands.js';
 

@@ -1,6 +1,7 @@
 import { answersOf } from '@moult/member-probe';
 import { majorityVoters, mostFrequent } from '@moult/member-probe/internal';
 import type { ClusterObservation, MemberFacts } from '../gather/observation.js';
+import { leads } from '../gather/position.js';
 
 /** The majority view of the members that responded. */
 export interface Consensus {
@@ -38,11 +39,6 @@ function leaderAmong(facts: readonly MemberFacts[]): MemberFacts | null {
   return leading[0] ?? null;
 }
 
-/** Whether a member reports that it accepts writes and that the leader lock is held. Without the lock it is about to step down. */
-export function leads({ database, patroni }: MemberFacts): boolean {
-  return !database.recovering && !patroni.unlocked;
-}
-
 /** The leader according to this member: itself, the origin of its WAL stream, or null. */
 export function followed(facts: MemberFacts, { leader }: Consensus, freshMs: number): string | null {
   const { database, members, patroni } = facts;
@@ -63,11 +59,6 @@ export function findUpstreamStandby({ database, members, patroni }: MemberFacts)
   return members.some(({ name, upstream }) => name === patroni.name && upstream === sender.name)
     ? sender.name
     : null;
-}
-
-/** Whether a standby is configured to replay its WAL late. */
-export function isDelayed({ database: { recovering, delayMs = 0 } }: MemberFacts): boolean {
-  return recovering && delayMs > 0;
 }
 
 /**

@@ -1,6 +1,7 @@
 import { judgeReport } from '@moult/member-probe/internal';
 import type { MemberFacts, MemberReport } from '../gather/observation.js';
-import { type Consensus, followed, isDelayed, isSenderSilent, leads } from './consensus.js';
+import { type Consensus, followed, isSenderSilent } from './consensus.js';
+import { isDelayed, leads } from '../gather/position.js';
 import type { HealthBounds, MemberHealth, MemberNumbers } from './health.js';
 import type { MemberReason } from './reason.js';
 

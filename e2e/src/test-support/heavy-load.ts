@@ -1,10 +1,11 @@
 import type { Laboratory } from '@moult/laboratory';
-import { type LoadResult, startLoad } from '@moult/rehearsal';
+import { startLoad } from '@moult/rehearsal';
+import type { ObservedLoad } from '@moult/report/internal';
 import { requireCapability } from '@moult/service';
 
 /** A running heavy load. Disposal stops it and closes its SSH sessions. */
 export interface RunningLoad extends AsyncDisposable {
-  readonly stop: () => LoadResult;
+  readonly stop: () => ObservedLoad;
 }
 
 /** Starts the load of `rehearse --load heavy` on a cluster of the laboratory, and resolves at its first acknowledged write. */

@@ -190,5 +190,6 @@ create:
 workload:
   write: { file: kafka/write.py }
   list: { file: kafka/list.py }
+  load: { file: kafka/load.py }
   # Kafka moves the partitions of a silent broker after 9 seconds.
   maxWritePause: 15s

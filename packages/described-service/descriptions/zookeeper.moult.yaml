@@ -116,5 +116,6 @@ create:
 workload:
   write: { file: zookeeper/write.sh }
   list: { file: zookeeper/list.sh }
+  load: { file: zookeeper/load.sh }
   listFrom: member
   maxWritePause: 15s

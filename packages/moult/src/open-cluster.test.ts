@@ -15,7 +15,10 @@ vi.mock('@moult/cli/internal/cluster', () => ({
 }));
 
 /** Rehearses with a child that prints misleading lines, saves `outcome` and fails. */
-async function rehearseWith(outcome: object | null): Promise<{ error: unknown; said: readonly string[] }> {
+async function rehearseWith(
+  outcome: object | null,
+  options?: { readonly load: 'heavy' },
+): Promise<{ error: unknown; said: readonly string[] }> {
   const folder = await mkdtemp(join(tmpdir(), 'moult-rehearse-'));
   onTestFinished(() => rm(folder, { recursive: true }));
   const script = join(folder, 'child.cjs');
@@ -23,6 +26,7 @@ async function rehearseWith(outcome: object | null): Promise<{ error: unknown; s
     script,
     `const fs = require('node:fs');
 fs.writeSync(2, 'reason: busy\\nnext: wrong\\nreport: wrong.html\\n');
+if (process.argv.includes('--load=heavy')) fs.writeSync(2, 'under load\\n');
 const outcome = ${JSON.stringify(outcome)};
 if (outcome && process.env.MOULT_OUTCOME_FILE) fs.writeFileSync(process.env.MOULT_OUTCOME_FILE, JSON.stringify(outcome));
 process.exit(1);`,
@@ -34,7 +38,7 @@ process.exit(1);`,
     variables: { NODE_OPTIONS: `--require=${script}` },
     io: { onMessage: (line) => void said.push(line) },
   });
-  return { error: await cluster.rehearse().catch((error: unknown) => error), said };
+  return { error: await cluster.rehearse(options).catch((error: unknown) => error), said };
 }
 
 test('a rehearsal that could not start rejects with its outcome, whatever it has printed', async () => {
@@ -58,4 +62,8 @@ test.each([
   [null, 'The rehearsal did not pass.'],
 ])('a rehearsal with the outcome %j has no reason code', async (outcome, message) => {
   expect((await rehearseWith(outcome)).error).toMatchObject({ reasons: [], message, next: null });
+});
+
+test('the option load reaches the command', async () => {
+  expect((await rehearseWith(null, { load: 'heavy' })).said).toContain('under load');
 });

@@ -49,13 +49,14 @@ type Place = OpenClusterOptions & Required<Pick<OpenClusterOptions, 'folder' | '
 /** Runs `moult rehearse`. A cancellation interrupts it as Ctrl-C does, so that it removes its resources. */
 async function rehearse(
   place: Place,
-  { from, scenario, record, hooks = false }: RehearseOptions,
+  { from, scenario, load, record, hooks = false }: RehearseOptions,
   signal: AbortSignal,
 ): Promise<void> {
   const flags = Object.entries({
     cluster: place.name,
     from,
     scenario,
+    load,
     record: record && resolve(record),
   }).flatMap(([flag, value]) => (value === undefined ? [] : [`--${flag}=${value}`]));
   const args = ['rehearse', place.environment, ...flags, ...(hooks ? ['--hooks'] : [])];

@@ -1,7 +1,7 @@
 import { serviceTitles } from './built-in.js';
 import type { ImageFacts } from './model/change.js';
 import type { RunReport } from './model/report.js';
-import { duration, grouped, plural } from './words.js';
+import { duration, formatRate, grouped, plural } from './words.js';
 
 /** Whether acknowledged writes survived the run. `unknown` is never shown as zero. */
 interface LostWrites {
@@ -23,6 +23,8 @@ export interface Headline {
   readonly writePause: { readonly value: string; readonly note: string } | null;
   /** The longest time that a node was not a voter, and that node; null if the members were not sampled. */
   readonly nodeOut: { readonly value: string; readonly note: string } | null;
+  /** The rate that the heavy load reached, and its aim; null without one. */
+  readonly load: { readonly value: string; readonly note: string } | null;
 }
 
 /** The main results of a run. Pure. */
@@ -32,6 +34,7 @@ export function headlineOf(report: RunReport): Headline {
     lostWrites: lostWrites(report),
     writePause: writePause(report),
     nodeOut: nodeOut(report),
+    load: describeLoad(report),
   };
 }
 
@@ -107,4 +110,10 @@ function nodeOut({ quorum }: RunReport): Headline['nodeOut'] {
   if (longest === undefined || longest.outMs === 0) return { value: duration(0), note: 'no node was out' };
   const absences = longest.out.length > 1 ? `, in ${plural(longest.out.length, 'absence')}` : '';
   return { value: duration(longest.outMs), note: `${longest.node}${absences}` };
+}
+
+function describeLoad({ load }: RunReport): Headline['load'] {
+  if (load === undefined) return null;
+  const { unit, aimPerSecond, reachedPerSecond } = load;
+  return { value: formatRate(reachedPerSecond, unit), note: `the aim was ${formatRate(aimPerSecond, unit)}` };
 }

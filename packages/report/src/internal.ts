@@ -32,3 +32,4 @@ export { copyDurations } from './copy-durations.js';
 export { observedSchema, type TestWrites } from './model/observed.js';
 export { splitAbsences } from './absences.js';
 export { describeIntent } from './words.js';
+export { loadSchema, type ObservedLoad } from './model/load.js';

@@ -72,3 +72,10 @@ export function describePlace(place: string): string {
 export function describeIntent(intent: string): string {
   return intent === 'scale' ? 'resize' : intent;
 }
+
+/** `19.6 MB/s` or `1,980 writes/s`. It rounds down, so that a rate below a limit never looks sufficient. */
+export function formatRate(perSecond: number, unit: 'bytes' | 'writes'): string {
+  return unit === 'bytes'
+    ? `${Math.floor(perSecond / 100_000) / 10} MB/s`
+    : `${grouped(Math.floor(perSecond))} writes/s`;
+}

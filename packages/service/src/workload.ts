@@ -135,6 +135,8 @@ export interface WorkloadScripts {
   readonly write: string;
   /** Prints the stored keys, one on each line. */
   readonly list: string;
+  /** Makes 100 small writes for each number on its standard input, and then prints `ok NUMBER`. Omit if the service has no heavy load. */
+  readonly load?: string;
   /** Whether `list` prints the keys of the cluster, or one member's own copy. */
   readonly listFrom: 'cluster' | 'member';
   /** The port that applications connect to. */

@@ -12,6 +12,7 @@ const root = resolve(import.meta.dirname, '../../..');
 /** Programs that run as child processes, by the path at which their parents expect them. */
 const started = {
   'packages/rehearsal/src/clients/main': 'packages/rehearsal/src/clients/main.ts',
+  'packages/rehearsal/src/load/main': 'packages/rehearsal/src/load/main.ts',
   'packages/rehearsal/src/own/runner-main': 'packages/rehearsal/src/own/runner-main.ts',
   'packages/aws/dist/calls/login-process': 'packages/aws/src/calls/login-process.ts',
   'packages/rehearsal/src/bootstrap/local-cloud-main': 'packages/rehearsal/src/bootstrap/local-cloud-main.ts',

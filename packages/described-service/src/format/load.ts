@@ -119,9 +119,15 @@ export function parseDescription(
   return {
     ...file,
     description: data,
-    // Role names are only printed, so a change to them must not stop an unfinished run.
+    // Role names are only printed, and the heavy load is never checked, so a change to them must not stop an unfinished run.
     digest: createHash('sha256')
-      .update(JSON.stringify({ ...data, roleNames: undefined }))
+      .update(
+        JSON.stringify({
+          ...data,
+          roleNames: undefined,
+          workload: data.workload && { ...data.workload, load: undefined },
+        }),
+      )
       .digest('hex'),
   };
 }

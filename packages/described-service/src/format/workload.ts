@@ -7,6 +7,7 @@ import { durationUpTo, script } from './values.js';
 export interface DescribedWorkload {
   readonly write: string;
   readonly list: string;
+  readonly load?: string;
   readonly listFrom?: 'cluster' | 'member';
   readonly maxWritePause?: string;
 }
@@ -17,6 +18,11 @@ export const workloadSchema: z.ZodType<DescribedWorkload> = z.strictObject({
     'Stores each key on its standard input, and prints "ok KEY" once it is acknowledged.',
   ),
   list: script.describe('Prints the stored keys, one on each line.'),
+  load: script
+    .exactOptional()
+    .describe(
+      'For --load heavy: makes 100 small writes for each number on its standard input, and then prints "ok NUMBER".',
+    ),
   listFrom: z
     .enum(['cluster', 'member'], 'must be cluster or member')
     .exactOptional()

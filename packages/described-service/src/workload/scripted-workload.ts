@@ -39,6 +39,7 @@ export function buildScriptedWorkload(description: Description): Pick<ServiceDef
         scripts: {
           write: workload.write,
           list: workload.list,
+          ...(workload.load !== undefined && { load: workload.load }),
           listFrom: workload.listFrom ?? 'cluster',
           port,
         },

@@ -118,6 +118,8 @@ export interface RehearseOptions extends CommandOptions {
   /** The Git revision to start from. Default: the definition that the environment runs. */
   readonly from?: string;
   readonly scenario?: string;
+  /** Adds the service's heavy load beside the checked clients. */
+  readonly load?: 'heavy';
   /** Whether the definition's hooks run. */
   readonly hooks?: boolean;
   /** A second path for the rehearsal record. */

@@ -3,6 +3,7 @@ import type {
   ExpectedEnd,
   ImageFacts,
   NodeFacts,
+  ObservedLoad,
   ReportParts,
   TerraformCall,
   TerraformChange,
@@ -35,6 +36,8 @@ export interface Evidence {
   readonly nodes: readonly NodeFacts[];
   readonly faults: ReportParts['faults'];
   readonly watched: ClientsResult;
+  /** Set with `--load heavy`. */
+  readonly load?: ObservedLoad | undefined;
   readonly readBack: ReadBack;
   /** Set for a described service. */
   readonly scripted?: Pick<ScriptedWorkload, 'sampling' | 'scripts'> | undefined;

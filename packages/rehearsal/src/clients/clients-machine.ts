@@ -2,7 +2,6 @@ import type { Duplex } from 'node:stream';
 import {
   AuthorizeSecurityGroupIngressCommand,
   CreateSecurityGroupCommand,
-  DescribeInstancesCommand,
   type _InstanceType,
   type EC2Client,
   type ResourceType,
@@ -17,10 +16,11 @@ import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { tagList } from '@moult/image-builder/internal';
 import { type ClusterSession, sshRoute, type SshRouteRequest } from '@moult/operator/internal';
 import type { ClientCredentials, ClusterConnection, WorkloadConnection } from '@moult/service';
+import { awaitAddresses, type InstanceAddresses } from '../cloud/await-addresses.js';
 
 /** The addresses and host keys of an instance in the clients' security group. */
 interface ClientsPlace {
-  readonly addresses: { readonly private: string; readonly public: string | null };
+  readonly addresses: InstanceAddresses;
   readonly hostKeys: readonly HostKey[];
 }
 
@@ -75,7 +75,7 @@ export async function launchClientsMachine(
   };
   try {
     const hostKeys = await readHostKeys(ec2Reads, id, { deadlineMs: bootMs, everyMs: 300 });
-    return { place: { addresses: await readAddresses(ec2Reads, id), hostKeys }, [Symbol.asyncDispose]: end };
+    return { place: { addresses: await awaitAddresses(ec2Reads, id), hostKeys }, [Symbol.asyncDispose]: end };
   } catch (error) {
     await end();
     throw error;
@@ -89,13 +89,6 @@ function tagsOf({ config: { environment }, lifetime, release }: ClusterSession):
     ...(lifetime.kind === 'throwaway' ? { [tagKeys.expires]: lifetime.expires } : {}),
     Name: `${environment}-application`,
   });
-}
-
-/** Returns an instance's IP addresses. Call it once the instance is running, because the public address is assigned only then. */
-async function readAddresses(ec2: EC2Client, id: string): Promise<ClientsPlace['addresses']> {
-  const { Reservations = [] } = await ec2.send(new DescribeInstancesCommand({ InstanceIds: [id] }));
-  const machine = Reservations[0]?.Instances?.[0];
-  return { private: machine?.PrivateIpAddress ?? '', public: machine?.PublicIpAddress ?? null };
 }
 
 /** Creates a security group that allows SSH from the same CIDR block as the members do. */

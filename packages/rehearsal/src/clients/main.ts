@@ -1,8 +1,5 @@
 import { writeFileSync } from 'node:fs';
 import { setPriority } from 'node:os';
-import { newClients } from '@moult/aws';
-import { closeClients, expectBucketOwner } from '@moult/aws/internal';
-import { openForObservation, type ObservedCluster, sshRoute } from '@moult/operator/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import type { ServiceDefinition } from '@moult/service';
 import { type HostOrder, HostWatch } from '../host/host-watch.js';
@@ -15,6 +12,7 @@ import { LiveWatch } from '../watch/live-status.js';
 import { beginKeyValueTraffic, beginScriptedTraffic } from './begin-traffic.js';
 import { withApplication } from './clients-machine.js';
 import type { ClientsOrder, FromClients, ToClients } from './messages.js';
+import { openRoute } from './open-route.js';
 
 /** Interval between status messages (ms), for the display and for callers that wait for a member to return. */
 const pulseMs = 100;
@@ -36,14 +34,7 @@ async function begin(order: ClientsOrder): Promise<void> {
   const { route, longestMs = defaultTraffic.longestMs } = order;
   raisePriority();
   const { service, workload } = await loadWorkload(route);
-  const clients = newClients(route.client);
-  if (route.stateBucketOwner !== undefined) expectBucketOwner(clients.s3, route.stateBucketOwner);
-  await using cluster: ObservedCluster = openForObservation({
-    ...route,
-    ...sshRoute(route.asked),
-    clients,
-    service,
-  });
+  await using cluster = openRoute(route, service);
   const reach = withApplication(cluster.reach, route);
   const live = new LiveWatch(processClock);
   let inPlace = reach.nodes;
@@ -69,7 +60,6 @@ async function begin(order: ClientsOrder): Promise<void> {
   });
   clearInterval(beat);
   const [record, samples, seen] = await Promise.all([traffic.stop(), sampler.stop(), host?.stop()]);
-  closeClients(clients);
   tell({ kind: 'ended', watched: { record, samples, host: seen ?? nothingMeasured } });
 }
 

@@ -1,4 +1,5 @@
 import type { CloudAccess, ClusterTarget, SshRouteRequest } from '@moult/operator/internal';
+import type { ObservedLoad } from '@moult/report/internal';
 import type { HostOrder } from '../host/host-watch.js';
 import type { HostLoad } from '../host/waits.js';
 import type { DescriptionSource } from '../service/load-service.js';
@@ -41,18 +42,20 @@ export interface ClientsOrder {
   readonly host: HostOrder | null;
 }
 
-/** Messages to the clients' process. */
+/** Messages to the process of the clients, or to that of the heavy load. */
 export type ToClients =
   | { readonly kind: 'begin'; readonly order: ClientsOrder }
+  | { readonly kind: 'begin-load'; readonly route: ClusterRoute }
   | { readonly kind: 'in-place'; readonly nodes: readonly string[] }
   /** Maps container ids to nodes. */
   | { readonly kind: 'machines'; readonly containers: ReadonlyMap<string, string> }
   | { readonly kind: 'stop' };
 
-/** Messages from the clients' process. */
+/** Messages from the process of the clients, or from that of the heavy load. */
 export type FromClients =
   | { readonly kind: 'begun' }
-  /** A workload of scripts could not begin. */
+  /** A workload of scripts or a heavy load could not begin. */
   | { readonly kind: 'workload-failed'; readonly because: string }
   | { readonly kind: 'pulse'; readonly live: LiveStatus }
+  | { readonly kind: 'load-ended'; readonly load: ObservedLoad }
   | { readonly kind: 'ended'; readonly watched: ClientsResult };

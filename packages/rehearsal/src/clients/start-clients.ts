@@ -1,12 +1,14 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { on } from 'node:events';
 import { text } from 'node:stream/consumers';
+import type { ObservedLoad } from '@moult/report/internal';
 import { CommandFailed } from '@moult/service';
 import { sourcesEnvironment } from '../cloud/started-with.js';
 import { nodeArgumentsFor, workspace } from '../cloud/workspace.js';
+import { firstBatchMs } from '../load/paced-load.js';
 import { noLiveStatus, type LiveStatus } from '../watch/live-status.js';
 import { firstWriteMs } from '../workload/script-writer.js';
-import type { ClientsOrder, FromClients, ToClients, ClientsResult } from './messages.js';
+import type { ClientsOrder, ClusterRoute, FromClients, ToClients, ClientsResult } from './messages.js';
 
 /** Returns the prefix of the keys that the clients write, nested under the rehearsal's key prefix. Pure. */
 export function trafficKeyPrefix(prefix: string): string {
@@ -35,9 +37,9 @@ export interface ClientsProcess extends Disposable {
   readonly died: Promise<never>;
 }
 
-/** Starts the process of the clients. It takes seconds to load, in which the caller can do other work. */
-export function forkClients(): ClientsProcess {
-  const { file, execArgv } = nodeArgumentsFor('packages/rehearsal/src/clients/main');
+/** Starts the process of the clients, or of the heavy load. It takes seconds to load, in which the caller can do other work. */
+export function forkClients(program: 'clients' | 'load' = 'clients'): ClientsProcess {
+  const { file, execArgv } = nodeArgumentsFor(`packages/rehearsal/src/${program}/main`);
   const child = fork(file, {
     cwd: workspace,
     env: sourcesEnvironment(process.env),
@@ -49,7 +51,7 @@ export function forkClients(): ClientsProcess {
     serialization: 'advanced',
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
   });
-  return { child, died: rejectOnExit(child), [Symbol.dispose]: () => void child.kill('SIGKILL') };
+  return { child, died: rejectOnExit(child, program), [Symbol.dispose]: () => void child.kill('SIGKILL') };
 }
 
 /**
@@ -84,6 +86,22 @@ export async function startClients(
   };
 }
 
+/**
+ * Starts the heavy load in its process, and resolves at its first acknowledged write, to the function that stops it. The load has a process
+ * of its own, because it would delay the clients or the engine.
+ */
+export async function beginLoad(
+  route: ClusterRoute,
+  { child, died }: ClientsProcess,
+): Promise<() => Promise<ObservedLoad>> {
+  tell(child, { kind: 'begin-load', route });
+  await Promise.race([hear(child, 'begun', timeoutMs + firstBatchMs), died]);
+  return async () => {
+    tell(child, { kind: 'stop' });
+    return (await Promise.race([hear(child, 'load-ended', timeoutMs), died])).load;
+  };
+}
+
 /** The next message of a kind. Rejects if it does not come in time (ms), or if the workload fails. */
 async function hear<Kind extends FromClients['kind']>(
   child: ChildProcess,
@@ -104,12 +122,12 @@ async function hear<Kind extends FromClients['kind']>(
 }
 
 /** Rejects with the end of a process's standard error when it exits. */
-function rejectOnExit(child: ChildProcess): Promise<never> {
+function rejectOnExit(child: ChildProcess, program: string): Promise<never> {
   const words = child.stderr === null ? Promise.resolve('') : text(child.stderr);
   const died = new Promise<never>((_, reject) => {
     child.once('error', reject);
     child.once('exit', (code, signal) => {
-      const how = `the clients' process exited (${String(code ?? signal)})`;
+      const how = `the process of the ${program} exited (${String(code ?? signal)})`;
       void words.then((said) => reject(new Error(`${how}: ${said.trim().split('\n').slice(-6).join(' ')}`)));
     });
   });

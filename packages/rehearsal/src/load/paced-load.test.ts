@@ -69,3 +69,11 @@ test('a load that is never acknowledged stops, and names the last error', async 
   expect(await waiting).toEqual(new Error('No write of the heavy load was acknowledged: refused'));
   expect(clock.timers).toBe(0);
 });
+
+test('a slow start does not raise the rate above the aim', async () => {
+  const clock = new FakeClock();
+  const started = new Promise<void>((resolve) => void clock.after(5_000, resolve));
+  const load = new PacedLoad({ ...profile, concurrency: 100 }, [() => started], clock);
+  await clock.pass(7_000);
+  expect(load.stop().reachedPerSecond).toBeCloseTo(200, -1);
+});

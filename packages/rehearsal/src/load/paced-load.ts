@@ -1,17 +1,8 @@
 import { EventEmitter, once, setMaxListeners } from 'node:events';
+import type { ObservedLoad } from '@moult/report/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection, HeavyLoad, LoadProfile, LoadWriter } from '@moult/service';
 import { processClock, type TrafficClock } from '../traffic/clock.js';
-
-/** The rate that a load has reached between its first acknowledgement and its end. */
-export interface LoadResult {
-  readonly unit: LoadProfile['unit'];
-  readonly aimPerSecond: number;
-  /** Only acknowledged batches count. */
-  readonly reachedPerSecond: number;
-  /** Why the last failed batch failed; null if none did. */
-  readonly lastError: string | null;
-}
 
 /** The interval (ms) at which due batches start. Writes that start together share their system calls. */
 const tickMs = 20;
@@ -45,7 +36,7 @@ export class PacedLoad implements Disposable {
   #tickedAt: number;
   #from: number | null = null;
   #lastError: string | null = null;
-  #result: LoadResult | undefined;
+  #result: ObservedLoad | undefined;
   #cancelTick: () => void = () => undefined;
 
   constructor(profile: LoadProfile, writers: readonly LoadWriter[], clock: TrafficClock = processClock) {
@@ -67,7 +58,7 @@ export class PacedLoad implements Disposable {
   }
 
   /** Starts no further batch, and returns the rate. Pending batches end by their deadline, and do not count. */
-  stop(): LoadResult {
+  stop(): ObservedLoad {
     this.#cancelTick();
     const { unit, perSecond, batchSize } = this.#profile;
     const seconds = (this.#clock.now() - (this.#from ?? Infinity)) / 1000;
@@ -108,10 +99,12 @@ export class PacedLoad implements Disposable {
   async #send(lane: Lane, signal: AbortSignal): Promise<void> {
     const batch = this.#started;
     this.#started += 1;
+    const isMeasured = this.#from !== null;
     lane.pending += 1;
     try {
       await lane.write(batch, signal);
-      this.#countBatch();
+      if (isMeasured) this.#acknowledged += 1;
+      else if (this.#from === null) this.#beginMeasurement();
     } catch (error) {
       this.#lastError = errorMessage(error);
       lane.restsUntil = this.#clock.now() + restMs;
@@ -120,13 +113,11 @@ export class PacedLoad implements Disposable {
     }
   }
 
-  /** The first batch does not count, because it was written before the measurement began. */
-  #countBatch(): void {
-    if (this.#from !== null) this.#acknowledged += 1;
-    else {
-      this.#from = this.#clock.now();
-      this.#events.emit('begun');
-    }
+  /** The batches that were sent or became due before this moment do not count, because they would raise the rate above the aim. */
+  #beginMeasurement(): void {
+    this.#from = this.#clock.now();
+    this.#due = Math.min(this.#due, 1);
+    this.#events.emit('begun');
   }
 }
 

@@ -15,7 +15,7 @@ import { withOwnName } from './own-sessions.js';
 vi.setConfig({ testTimeout: 60_000 });
 
 /** Writes the description of a service that has only this version, and a cluster of it. */
-async function define(project: ProjectFolder, version: string, more = ''): Promise<void> {
+async function define(project: ProjectFolder, version: string, more = '', scripts = {}): Promise<void> {
   const description = {
     server: { process: 'ledgerd', openFile: 'books.db', port: 7000 },
     ask: { status: { get: '/status' } },
@@ -33,7 +33,7 @@ async function define(project: ProjectFolder, version: string, more = ''): Promi
       start: 'exec ledgerd',
       ports: { peers: [7001], clients: [7000] },
     },
-    workload: { write: 'write-keys', list: 'list-keys' },
+    workload: { write: 'write-keys', list: 'list-keys', ...scripts },
   };
   await project.write('ledger.moult.yaml', JSON.stringify(description));
   await project.define(version, `service: { name: 'ledger', version: '${version}' }, ${more}`);
@@ -119,4 +119,18 @@ test('the scenario waves and a resize are refused before anything starts', async
   });
   await define(project, '1.0.0', 'nodes: 5');
   await expect(choose(project)).rejects.toMatchObject({ reasons: ['not-supported'] });
+});
+
+test('a heavy load is refused before anything starts, until the description has its script', async () => {
+  const project = await createProject();
+  await expect(choose(project, { load: 'heavy' })).rejects.toMatchObject({
+    reasons: ['not-supported'],
+    message: 'The description of ledger has no script workload.load: add one, or omit --load.',
+  });
+  const { digest } = (await choose(project)).service.own?.described ?? {};
+  await define(project, '1.0.1', '', { load: 'load-keys' });
+  const { service } = await choose(project, { load: 'heavy' });
+  expect(service.scripted?.scripts?.load).toBe('load-keys');
+  // Records and unfinished runs stay valid.
+  expect(service.own?.described?.digest).toBe(digest);
 });

@@ -107,6 +107,9 @@ test('a substituted service version is recorded, and the verdict says that it do
 
 test.each<RehearsalResult>([
   red,
+  await buildJudgedResult({
+    load: { unit: 'writes', aimPerSecond: 2_000, reachedPerSecond: 999, lastError: null },
+  }),
   { kind: 'failed', error: new Error('no image'), left: { kind: 'nothing' } },
 ])('a failed rehearsal ($kind) writes no record, and removes that of the same change', async (result) => {
   const project = await editedProject();

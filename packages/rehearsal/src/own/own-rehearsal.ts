@@ -14,8 +14,9 @@ import {
   shellWord,
 } from '@moult/operator/internal';
 import { findProjectFolder } from '@moult/operator/internal/flags';
-import { CommandFailed } from '@moult/service';
+import { CommandFailed, type LoadProfile } from '@moult/service';
 import { hasWorkload } from '../checks/checks.js';
+import { requireLoad } from '../load/require-load.js';
 import type { RehearsalRequest } from '../request/request.js';
 import { plainUpgrade } from '../scenario/upgrade.js';
 import { requireScenario } from '../scenario/scenarios.js';
@@ -73,9 +74,9 @@ export async function chooseSubject(
       const copy = dataFrom === undefined ? null : await readCopy(cluster);
       return { kind: 'rehearsal', request: await buildOwnRequest(request, cluster, invoked, copy) };
     }
-    if ((from ?? dataFrom ?? hooks) !== undefined || request.json)
+    if ((from ?? dataFrom ?? hooks ?? request.load) !== undefined || request.json)
       throw invalidInput(
-        `${cluster.definition.name} is adopted, so only its image is checked: omit --from, --data-from, --hooks and --json.`,
+        `${cluster.definition.name} is adopted, so only its image is checked: omit --from, --data-from, --hooks, --load and --json.`,
       );
     return { kind: 'adopted', check: () => rehearseAdoptedCluster(cluster, recordCopy(invoked)) };
   } catch (error) {
@@ -143,7 +144,13 @@ async function buildOwnRequest(
   copy: CopySource | null,
 ): Promise<RehearsalRequest> {
   const { given: flags, say } = invoked;
-  const { cloud, region, substituted } = choosePlace(request, flags.region ?? cluster.access.region, copy);
+  const load = request.load && (await requireLoad(cluster.service));
+  const { cloud, region, substituted } = choosePlace(
+    request,
+    flags.region ?? cluster.access.region,
+    copy,
+    load,
+  );
   const start = await chooseStart(
     cluster,
     flags.from,
@@ -203,6 +210,7 @@ function choosePlace(
   { cloud, region }: RehearsalRequest,
   named: string | undefined,
   copy: CopySource | null,
+  load: LoadProfile | undefined,
 ): Pick<RehearsalRequest, 'cloud' | 'region'> & {
   readonly substituted: (definition: ResolvedCluster) => Substituted;
 } {
@@ -215,7 +223,7 @@ function choosePlace(
   return {
     cloud,
     region: cloud === 'aws' ? (named ?? region) : region,
-    substituted: (one) => substitute(one, cloud),
+    substituted: (one) => substitute(one, cloud, load),
   };
 }
 

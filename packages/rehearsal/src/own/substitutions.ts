@@ -1,4 +1,6 @@
 import type { CopySource, ResolvedCluster } from '@moult/operator/internal';
+import type { LoadProfile } from '@moult/service';
+import { withLocalSettings } from '../load/local-settings.js';
 
 /** A cluster definition after a rehearsal has replaced the parts that it cannot run. */
 export interface Substituted {
@@ -12,12 +14,17 @@ const ownSettings: readonly string[] = ['bakeMs', 'canaryBakeMs', 'maxUnavailabl
 
 const localType = 't3.small';
 
-/** Replaces the parts of a definition that a temporary cluster on this cloud cannot have. Pure. */
-export function substitute(definition: ResolvedCluster, cloud: 'aws' | 'local'): Substituted {
-  const isolated = withSmallVolumes(definition);
+/** Replaces the parts of a definition that a temporary cluster on this cloud cannot have, and sizes it for a heavy load. Pure. */
+export function substitute(
+  definition: ResolvedCluster,
+  cloud: 'aws' | 'local',
+  load?: LoadProfile,
+): Substituted {
+  const isolated = withSmallVolumes(definition, load?.volumeGiB ?? 1);
   if (cloud === 'aws') return isolated;
+  const limited = withLocalSettings(isolated.definition, load);
   const { base, architecture, ...image } = definition.image;
-  const { instanceType, permissionsBoundary, ...rest } = isolated.definition;
+  const { instanceType, permissionsBoundary, ...rest } = limited.definition;
   return {
     definition: {
       ...rest,
@@ -29,6 +36,7 @@ export function substitute(definition: ResolvedCluster, cloud: 'aws' | 'local'):
       ...when(architecture !== 'x86_64', `The architecture was x86_64 instead of ${architecture}.`),
       ...when(instanceType !== localType, `The instance type was ${localType} instead of ${instanceType}.`),
       ...isolated.substitutions,
+      ...limited.substitutions,
       ...when(permissionsBoundary !== undefined, 'The instance role had no permissions boundary.'),
     ],
   };
@@ -62,16 +70,16 @@ export function substituteForCopy(
   };
 }
 
-/** Gives a rehearsal without real data 1 GiB data volumes and its own VPC. */
-function withSmallVolumes(definition: ResolvedCluster): Substituted {
+/** Gives a rehearsal without real data small data volumes and its own VPC. */
+function withSmallVolumes(definition: ResolvedCluster, sizeGiB: number): Substituted {
   const { volume } = definition;
-  const own = inOwnVpc({ ...definition, volume: { sizeGiB: 1, type: 'gp3' } });
+  const own = inOwnVpc({ ...definition, volume: { sizeGiB, type: 'gp3' } });
   return {
     definition: own.definition,
     substitutions: [
       ...when(
-        volume.sizeGiB !== 1 || volume.type !== 'gp3' || volume.iops !== undefined,
-        `The data volumes were 1 GiB of gp3 instead of ${volume.sizeGiB} GiB of ${volume.type}.`,
+        volume.sizeGiB !== sizeGiB || volume.type !== 'gp3' || volume.iops !== undefined,
+        `The data volumes were ${sizeGiB} GiB of gp3 instead of ${volume.sizeGiB} GiB of ${volume.type}.`,
       ),
       ...when(volume.throughput !== undefined, 'The data volumes had the default throughput.'),
       ...own.substitutions,

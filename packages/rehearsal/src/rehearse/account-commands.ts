@@ -13,7 +13,7 @@ import { reportsFolder } from '../cloud/workspace.js';
 import { hintsOf } from '../own/own-sessions.js';
 import { configOf } from '../request/config-of.js';
 import { formatCommand, type RehearsalRequest } from '../request/request.js';
-import { executeOnRelease } from '../scenario/execute-command.js';
+import { executeOnRelease } from '../service/execute-command.js';
 import { requireScenario } from '../scenario/scenarios.js';
 import { loadRehearsal } from '../service/rehearsals.js';
 import { resolveAccountParts, type AccountAccess } from '../account/account.js';

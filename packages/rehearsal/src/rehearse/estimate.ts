@@ -44,7 +44,7 @@ export function estimateRehearsal({ nodes }: Pick<RehearsalRequest, 'nodes'>): E
 
 /** The estimate that is printed before the confirmation prompt. Pure. */
 export function estimateLines(
-  request: Pick<RehearsalRequest, 'nodes' | 'own' | 'region'>,
+  request: Pick<RehearsalRequest, 'load' | 'nodes' | 'own' | 'region'>,
   account: string,
 ): readonly string[] {
   const { copy, own } = request.own?.service ?? {};
@@ -64,6 +64,9 @@ export function estimateLines(
     `It creates its own VPC and ${request.nodes} ${type} instances, plus one during each replacement, and builds any missing images. It deletes all of these at the end.`,
     `Estimate: ${all} minutes (${all - minutes.images} if both images exist) and less than ${dollars(cost)} at the prices of ${region}, ${asOf}; other regions cost up to twice as much.`,
     ...(type === 't3.small' ? [] : [`The estimate assumes t3.small; ${type} may cost much more.`]),
+    ...(request.load === undefined
+      ? []
+      : ["The estimate omits the heavy load's larger volumes, and its traffic between zones."]),
   ];
 }
 

@@ -68,6 +68,7 @@ test.each([
   [['--seed', ''], '--seed must be a whole number'],
   [['--seed', '-1'], '--seed must not be negative'],
   [['--seed', '4294967296'], '--seed is too large'],
+  [['--load', 'light'], '--load must be heavy'],
   [['--max-outage', ''], '--max-outage must be a number of seconds'],
   [['--max-outage', 'long'], '--max-outage must be a number of seconds'],
   [['--max-outage', '0'], '--max-outage must be above 0'],

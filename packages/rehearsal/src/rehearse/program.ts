@@ -171,6 +171,7 @@ function buildRehearseCommand(): Command {
     .option('--nodes <count>', 'number of nodes: 3 or 5 for a service with a leader')
     .option('--strategy <name>', 'swap: the new instance boots before the old one stops; replace: afterwards')
     .option('--latency <profile>', 'delays of the local cloud: fast (none) or ec2 (like EC2)')
+    .option('--load <name>', 'heavy: add 20 MB/s or 2,000 small writes a second, depending on the service')
     .option('--seed <number>', 'seed of all random choices; the same number repeats them')
     .option(
       '--max-outage <seconds>',

@@ -6,8 +6,7 @@ import {
   type Throwaway,
 } from '@moult/operator/internal';
 import type { NodeFacts, ObservedNode } from '@moult/report/internal';
-import type { ClientsResult } from '../clients/messages.js';
-import { type ClientsProcess, forkClients, trafficKeyPrefix } from '../clients/start-clients.js';
+import { forkClients, trafficKeyPrefix } from '../clients/start-clients.js';
 import { type NodeQuery, observeNodes } from '../cluster/node-facts.js';
 import { loadData, readData } from '../cluster/test-data.js';
 import { watchMembers, watchWithClients, type WatchedCluster } from '../cluster/watched-cluster.js';
@@ -29,7 +28,7 @@ import { readRun, type RunRead } from '../watch/journal.js';
 import { copyLimits, keyPrefix } from '../own/data-copy.js';
 import { chooseCommands, chooseCreation } from '../scenario/commands.js';
 import { watchTerraform } from './watch-terraform.js';
-import { startWatching } from './watching.js';
+import { startWatching, type WatchingParts } from './watching.js';
 import { describeEnvironment } from '../request/environment.js';
 import { wrapOptionalQueries } from './open-questions.js';
 import type { PendingImages } from './pending-images.js';
@@ -68,6 +67,7 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
   const { session } = throwaway;
   // Start the child process for the client traffic early, so that it loads while the cluster is being created.
   using clients = forkClients();
+  using load = forkLoad(request);
   const to = releaseTo(scenario, service);
   const created = await createCluster(parts, session);
   // The build must end before the clients start, because its load would distort their measurements.
@@ -94,7 +94,7 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
     privateKey: throwaway.login.privateKey,
     say: (line) => show.say(line),
   };
-  const { played, watched } = await runUnderTraffic(parts, stage, cluster.route, clients);
+  const { played, ...seen } = await runUnderTraffic(parts, stage, cluster.route, { clients, load });
   const run = played.run ?? noRun(created, to.name);
   show.phase('read the data back');
   const { replicas } = service;
@@ -103,7 +103,7 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
   const last = { ...questions, description: resized ?? description, reach: (members ?? cluster).reach };
   const held = await readData(
     last,
-    { ...watched.record, loaded: values },
+    { ...seen.watched.record, loaded: values },
     { prefix, route: cluster.route, signal: session.interrupts.first },
   );
   const query = wrapOptionalQueries(session, stage.say);
@@ -113,7 +113,7 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
     followed: played.followed ?? null,
     faults: played.faults,
     scenario: played.checks,
-    watched,
+    ...seen,
     nodes: factsOf(run.plan.nodes, before, after ?? new Map()),
     ...terraform.read(),
     leadership: scenario.leadership ?? 'disturbed',
@@ -131,6 +131,10 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
     asked: { outage: request.maxOutage !== undefined, rest: request.speedDecides },
     environment: await describeEnvironment(request, session, place),
   };
+}
+
+function forkLoad({ load }: RehearsalRequest): WatchingParts['load'] {
+  return load === undefined ? undefined : forkClients('load');
 }
 
 function isResize({ own }: RehearsedService): boolean {
@@ -191,8 +195,8 @@ async function runUnderTraffic(
   { request, service, scenario, watch, show, place }: ScenarioParts,
   stage: Omit<ScenarioContext, 'voters'>,
   { description, ...route }: WatchedCluster['route'],
-  clients: ClientsProcess,
-): Promise<{ readonly played: ScenarioResult; readonly watched: ClientsResult }> {
+  processes: Pick<WatchingParts, 'clients' | 'load'>,
+): Promise<Pick<Evidence, 'load' | 'watched'> & { readonly played: ScenarioResult }> {
   const { first: signal } = stage.session.interrupts;
   // Clients must stop using the nodes that a resize removes.
   const way = {
@@ -209,7 +213,7 @@ async function runUnderTraffic(
   using watching = await startWatching(way, {
     watch,
     traffic,
-    clients,
+    ...processes,
     local: place.local,
     everyMs: service.scripted?.sampling.everyMs,
     signal,
@@ -220,7 +224,7 @@ async function runUnderTraffic(
     const played = await playScenario(scenario, { ...stage, voters: watching.voters });
     const quietMs = computeRemainingQuietMs(watching.live(), findLastChange(service, played));
     await sleep(quietMs, undefined, { signal });
-    return { played, watched: await watching.stop() };
+    return { played, ...(await watching.stop()) };
   } finally {
     show.watch(null);
   }

@@ -1,3 +1,5 @@
+import { parseReport, renderHtml } from '@moult/report';
+import { printReport } from '@moult/report/internal';
 import { beforeAll, expect, test } from 'vitest';
 import { buildJudgedResult } from '../test-support/judged-result.js';
 import type { JudgedResult } from '../report/result.js';
@@ -59,4 +61,12 @@ test('a member that answers late while another is down is not counted as taken d
   expect(
     verdictLines({ ...passed, report: { ...passed.report, quorum: { ...quorum, nodes } } })[5],
   ).toContain('at most 1 of 3 voters at once; otherwise late or unavailable: kv-2 for 1.2 s;');
+});
+
+test('the summary and the stored report state the rate of a heavy load', async () => {
+  const load = { unit: 'writes', aimPerSecond: 2_000, reachedPerSecond: 1_874, lastError: null } as const;
+  const result = await buildJudgedResult({ load });
+  expect(verdictLines(result)).toContain('heavy load: 1,874 writes/s (the aim was 2,000 writes/s)');
+  expect(parseReport(printReport(result.report))).toMatchObject({ report: { load } });
+  expect(renderHtml(result.report)).toMatch(/Heavy load<\/dt>\s*<dd><strong>1,874 writes\/s/);
 });

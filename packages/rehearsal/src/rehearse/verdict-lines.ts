@@ -26,7 +26,7 @@ export function verdictLines(
   { outcome, report }: JudgedResult,
   { verbose = false, log }: SummaryOptions = {},
 ): readonly string[] {
-  const { versions, lostWrites, writePause, nodeOut } = headlineOf(report);
+  const { versions, lostWrites, writePause, nodeOut, load } = headlineOf(report);
   return [
     ...copyDurations(report).flatMap(({ caption, rows }) => [
       '',
@@ -36,6 +36,7 @@ export function verdictLines(
     '',
     versions,
     lostWrites.sentence,
+    ...figureLine('heavy load', load),
     ...figureLine('longest write pause', writePause),
     ...figureLine('longest time a node was out', nodeOut),
     ...quorumLine(report),

@@ -1,8 +1,9 @@
 import { addAbortListener } from 'node:events';
 import { dirname } from 'node:path';
 import type { LocalCloud } from '@moult/local-cloud';
-import type { ClientsOrder, ClientsResult, ClusterRoute } from '../clients/messages.js';
-import { type ClientsProcess, startClients } from '../clients/start-clients.js';
+import type { Evidence } from '../checks/evidence.js';
+import type { ClientsOrder, ClusterRoute } from '../clients/messages.js';
+import { beginLoad, type ClientsProcess, startClients } from '../clients/start-clients.js';
 import type { HostOrder } from '../host/host-watch.js';
 import { followMachines } from '../host/machines.js';
 import type { Voters } from '../scenario/scenario.js';
@@ -18,7 +19,7 @@ export interface Watching extends Disposable {
   readonly now: Now;
   readonly voters: Voters;
   readonly live: () => LiveStatus;
-  stop(): Promise<ClientsResult>;
+  stop(): Promise<Pick<Evidence, 'load' | 'watched'>>;
 }
 
 /** The inputs for starting the clients. */
@@ -26,6 +27,8 @@ export interface WatchingParts {
   readonly watch: RunWatch;
   readonly traffic: Pick<ClientsOrder, 'longestMs' | 'prefix' | 'seed'>;
   readonly clients: ClientsProcess;
+  /** The process of the heavy load. Omit for a rehearsal without one. */
+  readonly load?: ClientsProcess | undefined;
   /** The local cloud; null on AWS, where the load of the members' hosts cannot be measured. */
   readonly local: LocalCloud | null;
   /** The interval between samples (ms), if it is not the default. */
@@ -34,27 +37,33 @@ export interface WatchingParts {
   readonly signal: AbortSignal;
 }
 
-/** Starts the clients, tells them which nodes are being replaced, and starts sampling the members and the host. */
+/** Starts the heavy load and the clients, tells them which nodes are being replaced, and starts sampling the members and the host. */
 export async function startWatching(
   route: ClusterRoute,
-  { watch, traffic, clients, local, everyMs, signal }: WatchingParts,
+  { watch, traffic, clients, load, local, everyMs, signal }: WatchingParts,
 ): Promise<Watching> {
   const nodes = route.description.nodes.map(({ name }) => name);
-  const interrupt = addAbortListener(signal, () => clients[Symbol.dispose]());
-  const sent = await startClients({ route, ...traffic, host: hostOrder(route, local) }, clients).finally(() =>
-    interrupt[Symbol.dispose](),
-  );
+  const kill = (): void => {
+    clients[Symbol.dispose]();
+    load?.[Symbol.dispose]();
+  };
+  using _ = addAbortListener(signal, kill);
+  const stopLoad = load && (await beginLoad(route, load));
+  const sent = await startClients({ route, ...traffic, host: hostOrder(route, local) }, clients);
   const machines = local === null ? null : followMachines(local, route.description, sent.machines);
   watch.onReplaced = (replaced) => sent.inPlace(nodes.filter((node) => !replaced.has(node)));
   return {
     voters: votersBy(sent.live, () => processClock.now(), everyMs),
     live: sent.live,
     now: { lines: () => statusLines(sent.live(), nodes, watch.replaced) },
-    stop: () => sent.stop(),
+    stop: async () => {
+      const [watched, reached] = await Promise.all([sent.stop(), stopLoad?.()]);
+      return { watched, load: reached };
+    },
     [Symbol.dispose]: () => {
       watch.onReplaced = () => undefined;
       machines?.[Symbol.dispose]();
-      sent[Symbol.dispose]();
+      kill();
     },
   };
 }

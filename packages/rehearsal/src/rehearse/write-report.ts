@@ -47,6 +47,7 @@ export async function writeReport(
     leastAvailableBytes,
     longestGapMs: report.traffic?.gaps[0]?.ms ?? null,
     acknowledged: report.traffic?.writes.acknowledged ?? null,
+    ...(report.load !== undefined && { load: report.load }),
   };
   const { samples, record, host } = watched;
   const { operations } = record;

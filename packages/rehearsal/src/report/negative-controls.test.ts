@@ -221,3 +221,14 @@ test('an upgrade that finishes with work remaining fails, although its journal i
   expect(verdict.kind).toBe('failed');
   expect(verdict.says).toContain(says);
 });
+
+test('a heavy load below half of its aim prevents a pass, but hides no failure', () => {
+  const load = { unit: 'bytes', aimPerSecond: 20e6, reachedPerSecond: 10e6, lastError: 'disk full' } as const;
+  expect(verdictAnywhere({ load })).toEqual({ kind: 'passed', says: '' });
+  const weak = { ...load, reachedPerSecond: 10e6 - 1 };
+  expect(verdictAnywhere({ load: weak })).toEqual({
+    kind: 'no-verdict',
+    says: 'Check undecided: the heavy load reached half of its aim (9.9 MB/s of 20 MB/s; last error: disk full).',
+  });
+  expect(verdictAnywhere({ load: weak }, { kind: 'some', what: ['vol-1'] }).kind).toBe('failed');
+});

@@ -1,3 +1,4 @@
+import { loadSchema } from '@moult/report/internal';
 import { z } from 'zod';
 import type { Leftovers } from '../leftovers/leftovers.js';
 
@@ -35,6 +36,8 @@ const judgedSchema = z.object({
   leastAvailableBytes: z.number().nullable(),
   longestGapMs: z.number().nullable(),
   acknowledged: z.number().nullable(),
+  /** Only with `--load heavy`: the rate that the load reached. */
+  load: loadSchema.optional(),
   /** Only for a defined cluster: the parts of its definitions that were replaced, a sentence each. */
   substitutions: z.array(z.string()).readonly().optional(),
   /**

@@ -49,6 +49,7 @@ export function judgeEvidence(evidence: Evidence): ReportParts {
     faults: evidence.faults,
     environment: evidence.environment,
     traffic,
+    load: evidence.load,
     quorum,
     checks: [...safetyChecks(evidence, { plan }), ...speed.filter(decides)],
     speed: speed.filter((check) => !decides(check)),

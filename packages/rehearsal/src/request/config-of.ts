@@ -9,9 +9,21 @@ import type { RehearsalRequest } from './request.js';
  * credentials connect through the clients' security group. Pure.
  */
 export function configOf(
-  { cloud, region, nodes, strategy }: Pick<RehearsalRequest, 'cloud' | 'region' | 'nodes' | 'strategy'>,
+  {
+    cloud,
+    region,
+    nodes,
+    strategy,
+    load,
+  }: Pick<RehearsalRequest, 'cloud' | 'load' | 'region' | 'nodes' | 'strategy'>,
   { settings }: Pick<Scenario, 'settings'>,
-  { admit, own, copy, bakes = shortBakes }: Pick<RehearsedService, 'admit' | 'bakes' | 'copy' | 'own'> = {},
+  {
+    admit,
+    own,
+    copy,
+    heavyLoad,
+    bakes = shortBakes,
+  }: Pick<RehearsedService, 'admit' | 'bakes' | 'copy' | 'heavyLoad' | 'own'> = {},
 ): Config {
   return {
     environment: 'throwaway',
@@ -21,7 +33,7 @@ export function configOf(
     nodes,
     strategy,
     instanceType: 't3.small',
-    dataVolumeGiB: 1,
+    dataVolumeGiB: (load && heavyLoad?.volumeGiB) ?? 1,
     settings: { ...bakes, ...settings },
     ...(admit === undefined ? {} : { clients: ['group'] }),
     ...(own === undefined ? {} : ownConfig(own, { ...bakes, ...settings })),

@@ -15,6 +15,8 @@ export interface RehearsalRequest {
   readonly nodes: number;
   readonly strategy: 'swap' | 'replace';
   readonly latency: 'fast' | 'ec2';
+  /** Adds the service's heavy load beside the checked clients. */
+  readonly load?: 'heavy';
   readonly seed: number;
   /** The allowed time without an acknowledged write (s), even on a busy host. Omit for the limit of the scenario or the workload. */
   readonly maxOutage?: number | undefined;
@@ -67,6 +69,7 @@ const schema = z.object({
   nodes: numberElse('must be a number').pipe(nodeCountSchema).optional(),
   strategy: z.enum(['swap', 'replace'], 'must be swap or replace').optional(),
   latency: z.enum(['fast', 'ec2'], 'must be fast or ec2').default('fast'),
+  load: z.literal('heavy', 'must be heavy').exactOptional(),
   seed: numberElse('must be a whole number')
     .pipe(z.int('must be a whole number').min(0, 'must not be negative').max(0xffffffff, 'is too large'))
     .optional(),
@@ -223,6 +226,7 @@ export function formatCommand(request: RehearsalRequest): string {
       ? `--service ${service} --scenario ${scenario} --nodes ${nodes} --strategy ${strategy}`
       : `${own.selection} --scenario ${scenario}`,
     ...(cloud === 'local' ? [`--latency ${latency}`] : []),
+    ...(request.load === undefined ? [] : [`--load ${request.load}`]),
     `--seed ${seed}`,
     ...(request.maxOutage === undefined ? [] : [`--max-outage ${request.maxOutage}`]),
     ...(request.speedDecides ? ['--speed-decides'] : []),

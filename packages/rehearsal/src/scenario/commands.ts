@@ -10,7 +10,7 @@ import type { ClusterCommands } from '@moult/operator/internal/cluster';
 import type { ExitCode } from '@moult/service';
 import type { RehearsedService } from '../rehearsed-service.js';
 import { type DerivedDefinition, runOnDerived } from './derived-cluster.js';
-import { awaitExitCode, executeOnRelease } from './execute-command.js';
+import { awaitExitCode, executeOnRelease } from '../service/execute-command.js';
 
 /** `apply` plans for itself, and its confirmation prompt is answered with yes. */
 const noPlan = undefined;

@@ -9,7 +9,7 @@ import {
 } from '@moult/operator/internal/cluster';
 import type { ExitCode } from '@moult/service';
 import { type DescriptionSource, loadService } from '../service/load-service.js';
-import { awaitExitCode, createCaller, readAccess } from './execute-command.js';
+import { awaitExitCode, createCaller, readAccess } from '../service/execute-command.js';
 
 /** A definition as a rehearsal applies it, with its own pinned image. The user's lock file is neither read nor written. */
 export interface DerivedDefinition extends ClusterSource {

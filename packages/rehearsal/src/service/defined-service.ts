@@ -11,8 +11,10 @@ import {
   emptyObservation,
   type ResolvedCluster,
 } from '@moult/operator/internal';
-import { requireCapability, type ServiceDefinition } from '@moult/service';
+import { type LoadProfile, requireCapability, type ServiceDefinition } from '@moult/service';
 import { home } from '../cloud/workspace.js';
+import { withLocalSettings } from '../load/local-settings.js';
+import { requireLoad } from '../load/require-load.js';
 import type { RehearsedService, VersionRehearsal } from '../rehearsed-service.js';
 import { rehearsals } from './built-in.js';
 import { issueAccess, issueSharedAccess } from './issue-access.js';
@@ -29,10 +31,13 @@ interface DefinedChange {
 /** The keys of a definition that flags and scenarios override. */
 export type Layout = Pick<ResolvedCluster, 'nodes' | 'strategy'>;
 
+/** The options of a built-in rehearsal that change its definition. */
+export type BuiltInLayout = Layout & { readonly cloud?: 'aws' | 'local'; readonly load?: 'heavy' };
+
 /** Builds a rehearsal from one service version to another, using default values for the rest of the cluster definition. */
 export async function loadServiceBetween(
   { name, from, to }: VersionRehearsal,
-  { nodes, strategy }: Layout = { nodes: 3, strategy: 'swap' },
+  { nodes, strategy, cloud, load }: BuiltInLayout = { nodes: 3, strategy: 'swap' },
 ): Promise<RehearsedService> {
   const invocation = { args: [], options: {}, environment: {}, services: builtInServices, folder: home };
   const define = (version: string): Promise<DefinedCluster> =>
@@ -42,7 +47,19 @@ export async function loadServiceBetween(
       null,
     );
   const target = await define(to);
-  return loadDefinedService(target, { from: await define(from), to: target, settings: {} });
+  const profile = load && (await requireLoad(target.service));
+  const sized = (one: DefinedCluster): ClusterSource =>
+    profile === undefined ? one : { ...one, definition: sizeForLoad(one.definition, profile, cloud) };
+  return loadDefinedService(target, { from: sized(await define(from)), to: sized(target), settings: {} });
+}
+
+function sizeForLoad(
+  definition: ResolvedCluster,
+  load: LoadProfile,
+  cloud: BuiltInLayout['cloud'],
+): ResolvedCluster {
+  const sized = { ...definition, volume: { ...definition.volume, sizeGiB: load.volumeGiB } };
+  return cloud === 'aws' ? sized : withLocalSettings(sized, load).definition;
 }
 
 /**
@@ -100,7 +117,9 @@ export async function loadDefinedService(
 async function loadClients(
   service: ServiceDefinition,
   start: ResolvedCluster,
-): Promise<Pick<RehearsedService, 'admit' | 'identify' | 'maxOutageMs' | 'quorumProbe' | 'scripted'>> {
+): Promise<
+  Pick<RehearsedService, 'admit' | 'heavyLoad' | 'identify' | 'maxOutageMs' | 'quorumProbe' | 'scripted'>
+> {
   const { scriptedWorkload: scripted } = service;
   if (scripted !== undefined)
     return { ...scripted, scripted, ...(scripted.scripts !== undefined && { admit: issueSharedAccess }) };

@@ -1,6 +1,6 @@
 import { accessCommand, type ClusterSession } from '@moult/operator/internal';
 import type { ClientCredentials } from '@moult/service';
-import { executeOnRelease } from '../scenario/execute-command.js';
+import { executeOnRelease } from './execute-command.js';
 
 /** Runs `access issue` for the keys of the rehearsal, and returns the issued files by name. */
 export function issueAccess(session: ClusterSession): Promise<ClientCredentials> {

@@ -9,9 +9,10 @@ import {
   type Workload,
 } from '@moult/service';
 import { workspace } from '../cloud/workspace.js';
+import { requireLoad } from '../load/require-load.js';
 import type { Rehearsal, RehearsedService } from '../rehearsed-service.js';
 import { rehearsals, versionRehearsals } from './built-in.js';
-import { type Layout, loadServiceBetween } from './defined-service.js';
+import { type BuiltInLayout, loadServiceBetween } from './defined-service.js';
 import { issueAccess } from './issue-access.js';
 import { type DescriptionSource, loadService } from './load-service.js';
 import { deriveUnhealthyImage } from './never-healthy.js';
@@ -48,12 +49,14 @@ export async function loadWorkload(way: {
 }
 
 /** Loads a built-in rehearsal by name. `layout` sets the node count and strategy, and applies only to a service without ready-made releases. */
-export async function loadRehearsal(name: string, layout?: Layout): Promise<RehearsedService> {
+export async function loadRehearsal(name: string, layout?: BuiltInLayout): Promise<RehearsedService> {
   const versions = versionRehearsals.find((one) => one.name === name);
   if (versions !== undefined) return loadServiceBetween(versions, layout);
   const rehearsal = rehearsals.find((one) => one.name === name);
   if (rehearsal === undefined) throw new Error(`there is no rehearsal ${name}`);
-  return loadRehearsedService(rehearsal);
+  const service = await loadRehearsedService(rehearsal);
+  if (layout?.load !== undefined) await requireLoad(service.to.service);
+  return service;
 }
 
 /**

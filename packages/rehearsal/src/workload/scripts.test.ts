@@ -8,6 +8,7 @@ import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
 import { processClock } from '../traffic/clock.js';
 import { listKeys } from '../cluster/list-keys.js';
+import { createScriptLoad } from '../load/script-load.js';
 import { ScriptWriter } from './script-writer.js';
 import { ScriptRunner, type Shell } from './scripts.js';
 
@@ -123,4 +124,21 @@ test.each([
   expect(listed.kind === 'unreadable' ? listed.because : listed.kind).toContain(
     `workload.list printed more than ${limit}`,
   );
+});
+
+test('a batch of the heavy load counts once its script has acknowledged it, and a script that exits starts again', async () => {
+  const load = `while read -r batch; do
+    case $batch in
+      1) echo "no quorum for $MOULT_PASSWORD" >&2; exit 3 ;;
+      3) echo 'ok 33' ;;
+      *) echo "ok $batch" ;;
+    esac
+  done`;
+  const { runner } = await install({ load });
+  const [write] = await createScriptLoad(runner).open({} as never);
+  await write?.(0, never);
+  await expect(write?.(1, never)).rejects.toThrow('exited with code 3; last output: no quorum for [secret]');
+  await write?.(2, never);
+  await expect(write?.(3, AbortSignal.timeout(200))).rejects.toThrow('did not acknowledge a batch in time');
+  await expect(write?.(1, never)).rejects.toThrow('exited');
 });

@@ -51,7 +51,8 @@ export class ScriptRunner {
   /** Copies the scripts, their variables and the credentials to the machine. Safety rule: no secret becomes an argument. */
   async install(): Promise<void> {
     const { scripts, credentials } = this.inputs;
-    const files = { ...credentials, write: scripts.write, list: scripts.list, variables: this.#variables() };
+    const { write, list, load = '' } = scripts;
+    const files = { ...credentials, write, list, load, variables: this.#variables() };
     // `printf` is built into the shell, so its arguments appear in no process list.
     const lines = Object.entries(files).map(
       ([name, text]) => `printf %s '${Buffer.from(text).toString('base64')}' | base64 -d >'${name}'`,
@@ -61,7 +62,7 @@ export class ScriptRunner {
       `mkdir -p ${folder}/.moult`,
       `cd ${folder}/.moult`,
       ...lines,
-      'chmod u+x write list\n',
+      'chmod u+x write list load\n',
     ];
     const run = { input: input.join('\n'), onLine: () => false, signal: AbortSignal.timeout(installMs) };
     const ended = await this.#stream('install', 'sh -e', run);
@@ -71,14 +72,14 @@ export class ScriptRunner {
   }
 
   /** Runs a script until it ends. Rejects if the machine is unreachable, or with the signal's reason. */
-  run(name: 'list' | 'write', run: ScriptRun): Promise<CommandExit> {
+  run(name: 'list' | 'load' | 'write', run: ScriptRun): Promise<CommandExit> {
     const { scripts, addresses } = this.inputs;
     const address = run.node === undefined ? undefined : addresses.get(run.node);
     const steps = [
       `cd ${folder}`,
       '. ./.moult/variables',
       ...(address === undefined ? [] : [`export MOULT_ADDRESS=${address}`]),
-      `exec ${scripts[name].startsWith('#!') ? '' : 'sh -eu '}./.moult/${name}`,
+      `exec ${scripts[name]?.startsWith('#!') === true ? '' : 'sh -eu '}./.moult/${name}`,
     ];
     return this.#stream(name, steps.join(' && '), run);
   }

@@ -2,6 +2,7 @@ import { type Entry, type Plan, deadlinesOf, nodeOfSubject } from '@moult/rollin
 import type { Changed, ImageFacts, TerraformChange } from '../model/change.js';
 import type { Environment } from '../model/environment.js';
 import type { Stretch } from '../model/instants.js';
+import type { ObservedLoad } from '../model/load.js';
 import type { ObservedQuorum } from '../model/quorum.js';
 import { reportVersion, type RunReport } from '../model/report.js';
 import type { Lane, Timeline } from '../model/timeline.js';
@@ -10,6 +11,7 @@ import type { Check } from '../model/verdict.js';
 import { derivedChecks } from './derived-checks.js';
 import { lastPhase } from './last-phase.js';
 import { lanesOf } from './lanes.js';
+import { checkLoad } from './load-check.js';
 import { type Fault, marksOf } from './marks.js';
 import { type NodeFacts, nodeRowsOf } from './node-rows.js';
 import { runChecksOf } from './run-checks.js';
@@ -37,6 +39,8 @@ export interface ReportParts {
   readonly nodes: readonly NodeFacts[];
   readonly faults: readonly Fault[];
   readonly traffic: ObservedTraffic | null;
+  /** The heavy load of a rehearsal. Omit if there was none. */
+  readonly load?: ObservedLoad | undefined;
   readonly quorum: ObservedQuorum | null;
   /** The caller's checks, in addition to those that the report derives. */
   readonly checks: readonly Check[];
@@ -52,12 +56,13 @@ export interface ReportParts {
 
 /** Builds the report of a run, including its verdict. Pure. */
 export function reportOf(parts: ReportParts): RunReport {
-  const { plan, entries, traffic, quorum, environment, speed = null } = parts;
+  const { plan, entries, traffic, load, quorum, environment, speed = null } = parts;
   const steps = stepsTaken(entries);
   const rows = nodeRowsOf({ plan, entries, steps, nodes: parts.nodes, quorum });
   const run = isDone(entries) ? 'done' : 'not-done';
   const checks = [
     ...parts.checks,
+    ...(load === undefined ? [] : [checkLoad(load)]),
     ...derivedChecks({ plan, rows, quorum: speed === null ? quorum : null, run }),
   ];
   return {
@@ -83,6 +88,7 @@ export function reportOf(parts: ReportParts): RunReport {
     checks: [...checks, ...(speed ?? [])],
     ...runChecksOf(entries),
     traffic,
+    ...(load !== undefined && { load }),
     quorum,
     environment,
   };

@@ -3,6 +3,7 @@ import { type Changed, changedSchema } from './change.js';
 import { type Environment, environmentSchema } from './environment.js';
 import { type Gate, gateSchema } from './gate.js';
 import { stretch, type Stretch } from './instants.js';
+import { loadSchema, type ObservedLoad } from './load.js';
 import { type NodeRow, nodeRowSchema } from './node-row.js';
 import { type Observed, observedSchema } from './observed.js';
 import { type PlanShape, planShapeSchema } from './plan-shape.js';
@@ -38,6 +39,8 @@ export interface RunReport {
   readonly observed?: Observed;
   /** Null if there was no client traffic, as in most upgrades outside a rehearsal. */
   readonly traffic: ObservedTraffic | null;
+  /** Present only in a rehearsal with `--load heavy`. */
+  readonly load?: ObservedLoad;
   /** Null if the members were not sampled. */
   readonly quorum: ObservedQuorum | null;
   readonly environment: Environment;
@@ -59,6 +62,7 @@ export const runReportSchema: z.ZodType<RunReport> = z.strictObject({
   runChecks: z.array(runCheckSchema).exactOptional(),
   observed: observedSchema.exactOptional(),
   traffic: trafficSchema.nullable(),
+  load: loadSchema.exactOptional(),
   quorum: quorumSchema.nullable(),
   environment: environmentSchema,
 });

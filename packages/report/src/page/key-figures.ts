@@ -16,10 +16,11 @@ interface Tile {
 /** The tiles with the main figures, below the verdict. */
 export function keyFigures(report: RunReport): Markup {
   const headline = headlineOf(report);
-  const { nodeOut } = headline;
+  const { nodeOut, load } = headline;
   const tiles: readonly Tile[] = [
     lostWrites(headline),
     ...writePause(report, headline),
+    ...(load === null ? [] : [{ name: 'Heavy load', ...load, tone: 'plain' } as const]),
     ...testWriteGap(report),
     ...(nodeOut === null
       ? []

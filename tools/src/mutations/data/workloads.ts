@@ -8,7 +8,9 @@ const definition = source('own/described-rehearsal.test');
 const gate = 'packages/operator/src/commands/apply/rehearsal-gate.ts';
 const flow = 'packages/operator/src/commands/apply/plan-and-apply.test.ts';
 
-/** Invariants of the rehearsals of described services. */
+const weakLoad = [source('report/negative-controls.test'), 'a heavy load below half of its aim'] as const;
+
+/** Invariants of the rehearsals of described services, and of those under heavy load. */
 export const workloadInvariants: readonly DataInvariant[] = [
   {
     id: 'described-workload',
@@ -112,6 +114,41 @@ export const workloadInvariants: readonly DataInvariant[] = [
         find: ', services: listServices(folder)',
         put: '',
         test: [definition, 'the recipe of its own revision'],
+      },
+    ],
+  },
+  {
+    id: 'heavy-load',
+    rules: [
+      {
+        rule: 'half of the aim is needed',
+        file: 'packages/report/src/build/load-check.ts',
+        find: 'reachedPerSecond >= aimPerSecond / 2',
+        put: 'true',
+        test: weakLoad,
+      },
+      {
+        rule: 'a failed batch does not count',
+        file: source('load/paced-load'),
+        find: 'this.#lastError = errorMessage(error);',
+        put: 'this.#lastError = errorMessage(error); this.#acknowledged += 1;',
+        test: [source('load/paced-load.test'), 'failed batches do not count'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'the report checks the load',
+        file: 'packages/report/src/build/report-of.ts',
+        find: '[checkLoad(load)]',
+        put: '[]',
+        test: weakLoad,
+      },
+      {
+        rule: 'the rehearsal reports its load',
+        file: source('report/rehearsal-report'),
+        find: 'load: evidence.load,',
+        put: '',
+        test: weakLoad,
       },
     ],
   },

@@ -1,7 +1,6 @@
 import {
   AssignPrivateIpAddressesCommand,
   AttachVolumeCommand,
-  DescribeInstancesCommand,
   DetachVolumeCommand,
   type EC2Client,
   type Instance,
@@ -83,22 +82,7 @@ async function standBy(procedure: Procedure, node: Node, old: Instance): Promise
   const [{ InstanceId: id = '', NetworkInterfaces = [] } = {}] = Instances;
   await using ssh = await openSsh(procedure, id);
   await runAsRoot(ssh, 'sh -c "systemctl is-system-running --wait; /usr/lib/moult/boot-test" >/dev/null');
-  await untilRunning(session.clients.ec2, id);
   return { id, networkInterface: NetworkInterfaces[0]?.NetworkInterfaceId ?? '' };
-}
-
-/** Waits until EC2 reports the instance as running. SSH may respond earlier, while EC2 still refuses to attach a volume. */
-async function untilRunning(ec2: EC2Client, id: string): Promise<void> {
-  await poll(
-    async () => {
-      const { Reservations } = await ec2.send(new DescribeInstancesCommand({ InstanceIds: [id] }));
-      const state = Reservations?.[0]?.Instances?.[0]?.State?.Name ?? 'unknown';
-      return state === 'running'
-        ? { kind: 'done', value: undefined }
-        : { kind: 'not-yet', because: `it is ${state}` };
-    },
-    { what: `${id} to run`, everyMs: 500, deadlineMs: 120_000, isFatal: () => false },
-  );
 }
 
 async function replace(

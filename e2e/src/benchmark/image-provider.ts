@@ -1,5 +1,11 @@
 import type { BuildResult, LoadedDefinition } from '@moult/image-builder/internal';
-import { createLocalSubnet, provideImage, type RehearsalCloud } from '@moult/rehearsal';
+import {
+  createLocalSubnet,
+  limitToOneStep,
+  provideImage,
+  type RehearsalCloud,
+  type RehearsedService,
+} from '@moult/rehearsal';
 
 /** Returns a function that finds or builds an image in this cloud without printing progress. All its builds share one subnet. */
 export async function imageProvider(
@@ -12,4 +18,12 @@ export async function imageProvider(
     signal: new AbortController().signal,
   };
   return (definition) => provideImage(definition, parts);
+}
+
+/** Finds or builds the images of a rehearsal's two releases. */
+export async function provideBothImages(cloud: RehearsalCloud, service: RehearsedService): Promise<void> {
+  const provide = await imageProvider(cloud);
+  const from = await provide(await service.definition(service.from.image.version));
+  const newer = await service.definition(service.to.image.version);
+  await provide(limitToOneStep(newer, from, service.to));
 }

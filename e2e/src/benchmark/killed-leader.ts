@@ -1,40 +1,26 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LocalCloud } from '@moult/local-cloud';
-import {
-  type ClusterSession,
-  commandHints,
-  create,
-  neverInterrupted,
-  openThrowaway,
-  readStackDescription,
-  upgradeWithBackup,
-} from '@moult/operator/internal';
+import { type ClusterSession, upgradeCommand } from '@moult/operator/internal';
 import { secondsText } from '@moult/rolling-upgrade/internal';
 import {
   configOf,
+  executeOnRelease,
   longestObservable,
   observableGaps,
   processClock,
-  type RehearsalCloud,
-  type RehearsedService,
   RunWatch,
   startClients,
   type TrafficRecord,
   type WatchedCluster,
   watchWithClients,
-  limitToOneStep,
 } from '@moult/rehearsal';
-import { imageProvider } from './image-provider.js';
-import { processFrontend } from '@moult/cli/internal/output';
+import { type ClusterParts, createBenchmarkCluster } from './benchmark-cluster.js';
+import { provideBothImages } from './image-provider.js';
+import { findLeader } from './nodes.js';
 
-/** The service to measure, and the local cloud to measure it on. */
-export interface KilledLeaderOptions {
-  readonly place: RehearsalCloud;
-  readonly service: RehearsedService;
-  readonly region: string;
+/** The cluster to measure, and the seed of its clients. */
+export interface KilledLeaderOptions extends ClusterParts {
   readonly seed: number;
-  readonly folder: string;
-  readonly say: (line: string) => void;
 }
 
 /** The longest write pause (ms) during an upgrade and after the leader is killed, measured with the same clients on the same cluster. */
@@ -49,46 +35,20 @@ const beforeMs = 3_000;
 /** Clients write for this long after the kill: five times the slowest election seen on a busy host (ms). */
 const afterMs = 10_000;
 
-/** Lifetime of the benchmark's environment (ms). If the benchmark is killed, `sweep` may delete the environment after this time. */
-const lifeMs = 2 * 3_600_000;
-
 /**
  * Creates a cluster of three, upgrades it under a rehearsal's traffic, kills its leader under the same traffic, and removes it.
  * Rejects if a command fails or the cluster does not fail over.
  */
 export async function compareWithKilledLeader(options: KilledLeaderOptions): Promise<WritePauses> {
-  const { place, service, region, folder, say } = options;
+  const { place, service, region } = options;
   if (place.local === null)
     throw new Error('this benchmark kills the leader, so it runs only on the local cloud');
-  await provideImages(options);
-  const throwaway = await openThrowaway(
-    {
-      frontend: processFrontend(),
-      config: configOf({ cloud: 'local', region, nodes: 3, strategy: 'swap' }, {}, service),
-      release: service.from,
-      cloud: place.access,
-      environment: process.env,
-      say,
-      interrupts: neverInterrupted(),
-      home: folder,
-      hints: commandHints(service.from.name, 'upgrade', 'nx'),
-    },
-    lifeMs,
-  );
-  try {
-    const { session } = throwaway;
-    await create(session);
-    const description = await readStackDescription(place.clients.s3, {
-      bucket: session.stateBucket,
-      environment: session.config.environment,
-      cluster: session.release.service.name,
-    });
-    await using cluster = await watchWithClients(session, description, service);
-    const upgradeMs = await measureUpgrade(options, session, cluster);
-    return { upgradeMs, killedLeaderMs: await measureKill(options, place.local, cluster) };
-  } finally {
-    await throwaway.remove();
-  }
+  await provideBothImages(place, service);
+  const config = configOf({ cloud: 'local', region, nodes: 3, strategy: 'swap' }, {}, service);
+  await using created = await createBenchmarkCluster(options, config);
+  await using cluster = await watchWithClients(created.session, created.description, service);
+  const upgradeMs = await measureUpgrade(options, created.session, cluster);
+  return { upgradeMs, killedLeaderMs: await measureKill(options, place.local, cluster) };
 }
 
 /** Formats the write pause of an upgrade, that of a killed leader, and their ratio as a Markdown table. Pure. */
@@ -113,13 +73,6 @@ export function costOfKill(record: TrafficRecord, killedAt: number): number {
   return longestObservable(ended);
 }
 
-async function provideImages({ place, service }: KilledLeaderOptions): Promise<void> {
-  const provide = await imageProvider(place);
-  const from = await provide(await service.definition(service.from.image.version));
-  const newer = await service.definition(service.to.image.version);
-  await provide(limitToOneStep(newer, from, service.to));
-}
-
 async function measureUpgrade(
   { service, seed }: KilledLeaderOptions,
   session: ClusterSession,
@@ -128,13 +81,17 @@ async function measureUpgrade(
   using clients = await startClients({ route, seed, prefix: 'rehearsal/upgrade/', host: null });
   const watch = new RunWatch();
   watch.onReplaced = (replaced) => clients.inPlace(reach.nodes.filter((node) => !replaced.has(node)));
-  await upgradeWithBackup({
-    ...session,
-    release: service.to,
-    onEvent: (event) => {
-      if (event.kind === 'recorded') watch.see(event.entry);
+  await executeOnRelease(
+    upgradeCommand,
+    {},
+    {
+      ...session,
+      release: service.to,
+      onEvent: (event) => {
+        if (event.kind === 'recorded') watch.see(event.entry);
+      },
     },
-  });
+  );
   const { record } = await clients.stop();
   // Skip the time before the first acknowledged write, because the clients are still connecting then.
   return longestObservable(observableGaps(record).slice(1));
@@ -160,15 +117,4 @@ async function measureKill(
   await sleep(service.takeoverMs ?? afterMs);
   const { record } = await clients.stop();
   return costOfKill(record, killedAt);
-}
-
-/** The member that reports itself as the leader. */
-async function findLeader(service: RehearsedService, reach: WatchedCluster['reach']): Promise<string> {
-  const said = reach.nodes.map(async (node) => {
-    const answer = await service.quorumProbe(node, reach).look(AbortSignal.timeout(beforeMs));
-    return answer.kind === 'ok' && answer.result.leader === node ? [node] : [];
-  });
-  const [leader] = (await Promise.all(said)).flat();
-  if (leader === undefined) throw new Error('no member reports itself as the leader');
-  return leader;
 }

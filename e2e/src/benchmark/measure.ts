@@ -1,25 +1,10 @@
-import { join } from 'node:path';
-import {
-  type ClusterSession,
-  commandHints,
-  type Config,
-  create,
-  neverInterrupted,
-  openThrowaway,
-  readStackDescription,
-  removeEnvironment,
-  type Throwaway,
-  upgradeWithBackup,
-} from '@moult/operator/internal';
-import { type Entry, errorMessage } from '@moult/rolling-upgrade/internal';
+import { type ClusterSession, type Config, upgradeCommand } from '@moult/operator/internal';
 import {
   absencesOf,
+  executeOnRelease,
   longestObservable,
   observableGaps,
   processClock,
-  readRun,
-  type RehearsalCloud,
-  type RehearsedService,
   Sampler,
   shortBakes,
   watchCluster,
@@ -27,34 +12,34 @@ import {
 } from '@moult/rehearsal';
 import { writeSteadily } from './steady-writes.js';
 import { onAnyMachine } from './any-machine.js';
+import {
+  type BenchmarkCluster,
+  type ClusterParts,
+  createBenchmarkCluster,
+  readEntries,
+} from './benchmark-cluster.js';
 import { prepareByHand } from './by-hand.js';
 import { prepare2016 } from './procedure-2016.js';
 import type { Measurement, ProcedureName } from './rows.js';
 import { splitOf } from './split.js';
 import { outOf, turnLines, turnOf } from './turn.js';
-import { processFrontend } from '@moult/cli/internal/output';
 
 /** The inputs for measuring one rolling upgrade. */
-export interface MeasureParts {
-  readonly place: RehearsalCloud;
-  readonly service: RehearsedService;
+export interface MeasureParts extends ClusterParts {
   readonly latency: string;
-  readonly region: string;
-  readonly folder: string;
   /** Id of the image that is rolled out. */
   readonly image: string;
-  readonly say: (line: string) => void;
 }
 
-/** Lifetime of the benchmark's environment (ms). If the benchmark is killed, `sweep` may delete the environment after this time. */
-const lifeMs = 2 * 3_600_000;
+/** The bake times of the three nodes (ms). */
+const bakesMs = shortBakes.canaryBakeMs + 2 * shortBakes.bakeMs;
 
 /** Creates a three-node cluster, replaces every node with one procedure while sampling the members, and removes the cluster. */
 export async function measure(
   procedure: Exclude<ProcedureName, 'replace-root-volume'>,
   parts: MeasureParts,
 ): Promise<Measurement> {
-  const { place, service, region, folder, say } = parts;
+  const { region, say } = parts;
   const config: Config = {
     environment: 'throwaway',
     keyPair: 'throwaway',
@@ -66,68 +51,25 @@ export async function measure(
     dataVolumeGiB: 1,
     settings: { ...shortBakes },
   };
-  const throwaway = await openThrowaway(
-    {
-      frontend: processFrontend(),
-      config,
-      release: service.from,
-      cloud: place.access,
-      environment: process.env,
-      say,
-      interrupts: neverInterrupted(),
-      home: join(folder, 'work'),
-      hints: commandHints(service.from.name, 'upgrade', 'nx'),
-    },
-    lifeMs,
-  );
-  try {
-    return await inEnvironment(procedure, parts, throwaway);
-  } catch (error) {
-    // Report the error now, so that a failure during cleanup cannot hide it.
-    say(`${procedure} failed: ${errorMessage(error)}`);
-    throw error;
-  } finally {
-    await removeByTags(throwaway).catch((error: unknown) => say(errorMessage(error)));
-    await throwaway.remove();
-  }
+  await using cluster = await createBenchmarkCluster(parts, config);
+  const { createMs, session } = cluster;
+  const created = splitOf(await readEntries(session));
+  const ofRoll = created === null ? 0 : created.bootMs + created.stateMs + created.serviceMs + created.ownMs;
+  say(`created: ${JSON.stringify({ createMs, restMs: createMs - ofRoll, ...created })}`);
+  return await measureRoll(procedure, parts, cluster);
 }
 
-/** Deletes the resources by tag, because `terraform destroy` takes twenty seconds and is not measured. */
-function removeByTags({ session }: Throwaway): Promise<void> {
-  const { clients, stateBucket, say, config, interrupts } = session;
-  const { environment } = config;
-  return removeEnvironment({
-    environment,
-    cluster: null,
-    clients,
-    stateBucket,
-    say,
-    signal: interrupts.second,
-  });
-}
-
-async function inEnvironment(
+async function measureRoll(
   procedure: Parameters<typeof measure>[0],
   parts: MeasureParts,
-  { session, login }: Throwaway,
+  { session, description, privateKey }: BenchmarkCluster,
 ): Promise<Measurement> {
-  const begun = processClock.now();
-  await create(session);
-  const createMs = processClock.now() - begun;
-  const created = splitOf(await entriesOf(session));
-  const ofRoll = created === null ? 0 : created.bootMs + created.stateMs + created.serviceMs + created.ownMs;
-  parts.say(`created: ${JSON.stringify({ createMs, restMs: createMs - ofRoll, ...created })}`);
-  const description = await readStackDescription(parts.place.clients.s3, {
-    bucket: session.stateBucket,
-    environment: session.config.environment,
-    cluster: session.release.service.name,
-  });
   await using cluster = await watchCluster(session, description);
-  const { privateKey } = login;
   await using reach = await onAnyMachine({ session, description, reach: cluster.reach, privateKey });
   const { service, image } = parts;
   const plain = { session, description, service, reach, privateKey, image };
   const isOurs = procedure === 'swap' || procedure === 'replace';
+  const preparedFrom = processClock.now();
   const roll = isOurs
     ? () => rollOut({ ...session, release: service.to })
     : await (procedure === 'by-hand' ? prepareByHand(plain) : prepare2016(plain));
@@ -147,7 +89,7 @@ async function inEnvironment(
     [samples, writes] = await Promise.all([sampler.stop(), traffic.stop()]);
   }
   const to = processClock.now();
-  const entries = isOurs ? await entriesOf(session) : [];
+  const entries = isOurs ? await readEntries(session) : [];
   if (isOurs)
     parts.say(`timing of the last node in the rolling upgrade: ${JSON.stringify(splitOf(entries))}`);
   for (const line of reach.nodes.flatMap((node) => turnLines(entries, node))) parts.say(line);
@@ -162,18 +104,14 @@ async function inEnvironment(
     procedure,
     latency: parts.latency,
     wallMs: to - from,
+    workMs: procedure === 'by-hand' ? to - preparedFrom : to - from - (isOurs ? bakesMs : 0),
     outMs,
     writeGapMs: longestObservable(observableGaps(writes)),
   };
 }
 
-/** The journal entries of the last run. */
-async function entriesOf(session: ClusterSession): Promise<readonly Entry[]> {
-  return (await readRun(session))?.entries ?? [];
-}
-
 /** Upgrades the cluster with Moult. Returns null instead of each node's replacement time, because the journal records those times. */
 async function rollOut(session: ClusterSession): Promise<null> {
-  await upgradeWithBackup(session);
+  await executeOnRelease(upgradeCommand, {}, session);
   return null;
 }

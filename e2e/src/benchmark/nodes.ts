@@ -4,7 +4,7 @@ import { listClusterInstances, poll, type SshSession } from '@moult/aws/internal
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { ClusterSession } from '@moult/operator/internal';
 import type { Stretch } from '@moult/report/internal';
-import type { RehearsedService } from '@moult/rehearsal';
+import { awaitAddresses, type RehearsedService } from '@moult/rehearsal';
 import { type ClusterConnection, requireCapability } from '@moult/service';
 
 /** The cluster and credentials for an upgrade procedure that does not use Moult's engine. */
@@ -39,15 +39,14 @@ export async function instancesByNode({
   );
 }
 
-/** Opens SSH to an instance once its console shows its host keys. */
+/** Opens SSH to an instance once its console shows its host keys, and EC2 reports it as running. */
 export async function openSsh(
   { session: clusterSession, privateKey }: Procedure,
   instanceId: string,
 ): Promise<SshSession> {
   const { ec2Reads } = clusterSession.clients;
   const hostKeys = await readHostKeys(ec2Reads, instanceId, { deadlineMs: backMs, everyMs: 300 });
-  const { Reservations } = await ec2Reads.send(new DescribeInstancesCommand({ InstanceIds: [instanceId] }));
-  const host = Reservations?.[0]?.Instances?.[0]?.PrivateIpAddress ?? '';
+  const { private: host } = await awaitAddresses(ec2Reads, instanceId);
   const user = requireCapability(clusterSession.release.service, 'provisioning').loginUser;
   return dial(
     { name: instanceId, host, user, auth: { kind: 'key', privateKey }, hostKeys },
@@ -74,4 +73,15 @@ export async function untilVoter({ service, reach }: Procedure, node: string): P
     },
     { what: `${node} to vote again`, everyMs: 200, deadlineMs: backMs, isFatal: () => false },
   );
+}
+
+/** The member that reports itself as the leader. */
+export async function findLeader(service: RehearsedService, reach: ClusterConnection): Promise<string> {
+  const said = reach.nodes.map(async (node) => {
+    const answer = await service.quorumProbe(node, reach).look(AbortSignal.timeout(3_000));
+    return answer.kind === 'ok' && answer.result.leader === node ? [node] : [];
+  });
+  const [leader] = (await Promise.all(said)).flat();
+  if (leader === undefined) throw new Error('no member reports itself as the leader');
+  return leader;
 }

@@ -91,6 +91,7 @@ export async function replaceRootVolumes({
     procedure: 'replace-root-volume',
     latency,
     wallMs: to - from,
+    workMs: to - from - bakes.canaryBakeMs - 2 * bakes.bakeMs,
     outMs: outs.map(({ inTurnMs }) => inTurnMs),
     writeGapMs: longestObservable(observableGaps(writes)),
   };

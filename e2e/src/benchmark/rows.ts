@@ -13,6 +13,8 @@ export interface Measurement {
   readonly procedure: ProcedureName;
   readonly latency: string;
   readonly wallMs: number;
+  /** The whole upgrade, including the boots that `by-hand` prepares and excluding Moult's bake times. */
+  readonly workMs: number;
   /** How long each node was not a voter. */
   readonly outMs: readonly number[];
   /** The longest time without an acknowledged write under steady traffic. */
@@ -23,12 +25,13 @@ export interface Measurement {
 export function table(measurements: readonly Measurement[]): readonly string[] {
   const latencies = [...new Set(measurements.map(({ latency }) => latency))];
   return [
-    '| profile | procedure | rolls | a node out of the voters (median) | longest | longest without a write | whole roll (median) | out, against by hand |',
-    '| --- | --- | --- | --- | --- | --- | --- | --- |',
+    '| profile | procedure | rolls | a node out of the voters (median) | longest | longest without a write | whole roll (median) | out, against by hand | with boots, without bakes (median) | that, against by hand |',
+    '| --- | --- | --- | --- | --- | --- | --- | --- | --- | --- |',
     ...latencies.flatMap((latency) => {
       const of = (procedure: ProcedureName): readonly Measurement[] =>
         measurements.filter((one) => one.latency === latency && one.procedure === procedure);
       const floor = medianOut(of('by-hand'));
+      const workFloor = medianWork(of('by-hand'));
       return procedures.flatMap((procedure) => {
         const some = of(procedure);
         if (some.length === 0) return [];
@@ -41,7 +44,9 @@ export function table(measurements: readonly Measurement[]): readonly string[] {
           secondsText(longest(some)),
           secondsText(Math.max(...some.map(({ writeGapMs }) => writeGapMs))),
           secondsText(median(some.map(({ wallMs }) => wallMs))),
-          Number.isNaN(floor) ? '' : `${(out / floor).toFixed(1)} ×`,
+          formatRatio(out / floor),
+          secondsText(medianWork(some)),
+          formatRatio(medianWork(some) / workFloor),
         ];
         return [`| ${cells.join(' | ')} |`];
       });
@@ -50,6 +55,10 @@ export function table(measurements: readonly Measurement[]): readonly string[] {
 }
 
 const medianOut = (some: readonly Measurement[]): number => median(some.flatMap(({ outMs }) => outMs));
+
+const medianWork = (some: readonly Measurement[]): number => median(some.map(({ workMs }) => workMs));
+
+const formatRatio = (ratio: number): string => (Number.isNaN(ratio) ? '' : `${ratio.toFixed(1)} ×`);
 
 const longest = (some: readonly Measurement[]): number => Math.max(...some.flatMap(({ outMs }) => outMs));
 

@@ -18,6 +18,7 @@ import { resolverLines, resolverOnBridge } from './resolver/resolver-service.js'
 import { timeOnBridge } from './time/time-service.js';
 import { createDisturbances } from './machines/disturb.js';
 import { createProcessorWeights } from './machines/processor-weights.js';
+import { FrozenVolumes } from './machines/frozen-volumes.js';
 import { createSpeedLimits } from './machines/speed-limits.js';
 import { createSshRelays } from './machines/ssh-relays.js';
 import { createTrafficControl } from './machines/traffic-control.js';
@@ -101,6 +102,7 @@ async function assemble(options: DockerHostOptions, given: HostEnvironment): Pro
     traffic: createTrafficControl({ ...given, networks, endpointPort }),
     resolverLines: region === undefined ? '' : resolverLines(region),
     speeds: createSpeedLimits(given.engineFacts.cgroup),
+    frozen: new FrozenVolumes(),
     weights: createProcessorWeights(engine, cloudId),
     certify,
     environmentOf: (vpcId) => ({ endpoint: endpointForMachines(vpcId), region: options.region }),

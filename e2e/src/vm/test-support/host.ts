@@ -33,6 +33,8 @@ export class QemuHost implements MachineHost {
     resume: unsupported,
     fill: unsupported,
     unfill: unsupported,
+    freeze: unsupported,
+    thaw: unsupported,
     slow: unsupported,
   };
   readonly #disk: Disk;

@@ -39,6 +39,15 @@ interface VolumeFull extends Lasting {
   readonly volumeId: string;
 }
 
+/**
+ * Freezes the file system of a mounted volume, so that every write blocks, like on an impaired EBS volume. Reads still work. Stopping the
+ * instance or detaching the volume thaws it.
+ */
+interface VolumeFrozen extends Lasting {
+  readonly kind: 'volume-frozen';
+  readonly volumeId: string;
+}
+
 /** Throttles a volume's reads and synced writes. Each limit applies to reads and writes separately. */
 interface VolumeSlow extends Lasting {
   readonly kind: 'volume-slow';
@@ -48,7 +57,7 @@ interface VolumeSlow extends Lasting {
 }
 
 /** An injectable fault of instances, networks or disks, as opposed to API calls. */
-export type MachineFault = Kill | Pause | Partition | VolumeFull | VolumeSlow;
+export type MachineFault = Kill | Pause | Partition | VolumeFull | VolumeFrozen | VolumeSlow;
 
 /** A machine fault whose target instance has been chosen. */
 export type DrawnFault<F extends MachineFault = MachineFault> = F extends { readonly instanceId: Victim }
@@ -63,6 +72,7 @@ const machineFaultKinds = {
   pause: true,
   partition: true,
   'volume-full': true,
+  'volume-frozen': true,
   'volume-slow': true,
 } satisfies Record<MachineFaultKind, true>;
 
@@ -100,6 +110,7 @@ const schema: z.ZodType<MachineFault> = z.discriminatedUnion('kind', [
     and: z.union([z.literal('everybody-else'), side]),
   }),
   z.strictObject({ kind: z.literal('volume-full'), ...lasting, volumeId }),
+  z.strictObject({ kind: z.literal('volume-frozen'), ...lasting, volumeId }),
   z
     .strictObject({
       kind: z.literal('volume-slow'),

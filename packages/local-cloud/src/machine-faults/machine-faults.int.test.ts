@@ -67,7 +67,7 @@ const eventsOf = (name: string) =>
     .filter(({ fault }) => fault === name)
     .map(({ what }) => what);
 
-async function attachedVolume(instance: RunningInstance): Promise<string> {
+async function attachedVolume(instance: RunningInstance, Device = '/dev/sdf'): Promise<string> {
   const { VolumeId = '' } = await target.ec2.send(
     new CreateVolumeCommand({ AvailabilityZone: place.zone, Size: 1, VolumeType: 'gp3' }),
   );
@@ -79,7 +79,7 @@ async function attachedVolume(instance: RunningInstance): Promise<string> {
     });
   await state('available');
   const { InstanceId } = instance;
-  await target.ec2.send(new AttachVolumeCommand({ VolumeId, InstanceId, Device: '/dev/sdf' }));
+  await target.ec2.send(new AttachVolumeCommand({ VolumeId, InstanceId, Device }));
   await state('attached');
   return VolumeId;
 }
@@ -178,6 +178,23 @@ test('a full volume refuses writes, even from root, until it is healed', async (
   // Healing the fault must have removed the files that filled the volume.
   expect(await run(first, 'ls -A "/da ta"')).toBe('file\nlost+found\n');
   expect(eventsOf('full')).toEqual([`volume-full ${volumeId}`, `healed: volume-full ${volumeId}`]);
+});
+
+test('a frozen volume blocks writes until it is healed, and does not keep its instance from rebooting', async () => {
+  const volumeId = await attachedVolume(first, '/dev/sdg');
+  const frozen = { kind: 'volume-frozen', name: 'frozen', volumeId } as const;
+  await expect(cloud.machineFaults.inject(frozen)).rejects.toThrow('not mounted');
+  await run(first, 'sudo mkfs.ext4 -q /dev/sdg; sudo mkdir /cold; sudo mount /dev/sdg /cold');
+  const write = (name: string) => `sudo systemd-run -q touch /cold/${name}; sleep 2; ls /cold`;
+  await cloud.machineFaults.inject(frozen);
+  expect(await run(first, write('one'))).toBe('lost+found\n');
+  await cloud.machineFaults.heal('frozen');
+  await expect.poll(() => run(first, 'ls /cold'), { timeout: 30_000 }).toContain('one');
+  await cloud.machineFaults.inject(frozen);
+  expect(await run(first, write('two'))).not.toContain('two');
+  await target.ec2.send(new RebootInstancesCommand({ InstanceIds: [first.InstanceId] }));
+  await expect.poll(() => run(first, 'ls /cold'), { timeout: 60_000 }).toBe('');
+  await cloud.machineFaults.heal('frozen');
 });
 
 test('a slow volume obeys its limits across a reboot until healed, or is refused if the kernel lacks support', async () => {

@@ -43,7 +43,10 @@ function cloudOf(seed = 1) {
       enforcement: { kind: 'enforced' },
       machines: { onStopped: (listener: (instanceId: string) => void) => void stops.add(listener) },
       disturb: Object.fromEntries(
-        ['kill', 'pause', 'resume', 'fill', 'unfill', 'slow'].map((what) => [what, act(what)]),
+        ['kill', 'pause', 'resume', 'fill', 'unfill', 'freeze', 'thaw', 'slow'].map((what) => [
+          what,
+          act(what),
+        ]),
       ),
     },
     region: 'us-east-1',
@@ -79,6 +82,7 @@ const oneOfEach: { readonly [K in MachineFaultKind]: readonly [Extract<MachineFa
     pause: [{ kind: 'pause', instanceId: [ids[0]] }, `pause ${ids[0]}`],
     partition: [parted, `partition between ${ids[0]} and everybody else`],
     'volume-full': [full, `volume-full ${volumeId}`],
+    'volume-frozen': [{ kind: 'volume-frozen', volumeId }, `volume-frozen ${volumeId}`],
     'volume-slow': [{ kind: 'volume-slow', volumeId, bytesPerSecond: 1 }, `volume-slow ${volumeId}`],
   };
 

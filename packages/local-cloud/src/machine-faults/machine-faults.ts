@@ -103,6 +103,9 @@ export class MachineFaults {
       case 'volume-full':
         await disturb.fill(fault.volumeId);
         return () => disturb.unfill(fault.volumeId);
+      case 'volume-frozen':
+        await disturb.freeze(fault.volumeId);
+        return () => disturb.thaw(fault.volumeId);
       case 'volume-slow':
         await disturb.slow(fault.volumeId, fault);
         return () => disturb.slow(fault.volumeId, undefined);
@@ -199,6 +202,7 @@ function describe(fault: DrawnFault): string {
     case 'partition':
       return `partition between ${sideText(fault.between)} and ${sideText(fault.and)}`;
     case 'volume-full':
+    case 'volume-frozen':
     case 'volume-slow':
       return `${fault.kind} ${fault.volumeId}`;
   }

@@ -24,6 +24,7 @@ export function requireTargets(context: TargetContext, fault: MachineFault): voi
       if (fault.and !== 'everybody-else') requireParties(context, 'and', fault.and);
       return;
     case 'volume-full':
+    case 'volume-frozen':
     case 'volume-slow':
       requireVolume(context, fault.volumeId);
   }
@@ -49,7 +50,7 @@ function requireInstance({ store }: TargetContext, field: string, id: string): I
   return instance;
 }
 
-/** Requires a data volume. A root volume is the container's file system and has no block device to fill or throttle. */
+/** Requires a data volume. A root volume is the container's file system and has no block device to fill, freeze or throttle. */
 function requireVolume({ store }: TargetContext, id: string): void {
   const volume = store.volumes.get(id);
   if (volume === undefined) throw none('volumeId', `volume ${id}`);

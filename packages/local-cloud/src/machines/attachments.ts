@@ -50,6 +50,7 @@ export function createAttachments(host: HostContext): Attachments {
     detach: async (one, file, force) => {
       const use = await useOf(loopDevice(one.minor), one.minor);
       if (use !== undefined && !force) return 'busy';
+      await host.frozen.thaw(one.volumeId);
       if (use !== undefined) await cutOff(file, one.minor);
       await unbindLoop(one.minor);
       attachments.delete(one.volumeId);

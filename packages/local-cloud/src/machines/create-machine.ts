@@ -54,6 +54,7 @@ export async function createMachine(host: HostContext, spec: MachineSpec): Promi
 export async function removeMachine(host: HostContext, id: string): Promise<void> {
   const container: Docker.Container = host.engine.getContainer(containerName(host.cloudId, id));
   const facts = await ignoreAbsence(container.inspect());
+  await host.frozen.thawInstance(id);
   await ignoreAbsence(container.remove({ force: true, v: true }) as Promise<unknown>);
   await host.sshRelays.stopped(id);
   const vpcId = facts?.Config.Labels[label.vpc];

@@ -13,6 +13,9 @@ export interface Disturbances {
   /** Fills the file system of a volume. Throws unless the volume is attached and mounted. */
   fill(volumeId: string): Promise<void>;
   unfill(volumeId: string): Promise<void>;
+  /** Blocks every write to a volume. Throws unless the volume is attached and mounted. */
+  freeze(volumeId: string): Promise<void>;
+  thaw(volumeId: string): Promise<void>;
   /** Throttles a volume wherever it is attached from now on; undefined lifts the limit. Throws if the kernel lacks support. */
   slow(volumeId: string, limit: SpeedLimit | undefined): Promise<void>;
 }
@@ -24,9 +27,13 @@ export type WhereIs = (
 
 export function createDisturbances(host: HostContext, whereIs: WhereIs): Disturbances {
   const container = (id: string) => host.engine.getContainer(containerName(host.cloudId, id));
-  const inMachine = async (volumeId: string, script: string): Promise<void> => {
+  const locate = (volumeId: string): NonNullable<ReturnType<WhereIs>> => {
     const at = whereIs(volumeId);
     if (at === undefined) throw new Error(`${volumeId} is not attached to an instance.`);
+    return at;
+  };
+  const inMachine = async (volumeId: string, script: string): Promise<void> => {
+    const at = locate(volumeId);
     const { State } = await container(at.instanceId).inspect();
     if (!State.Running || State.Paused)
       throw new Error(`${at.instanceId}, which has ${volumeId}, is not running.`);
@@ -35,6 +42,7 @@ export function createDisturbances(host: HostContext, whereIs: WhereIs): Disturb
   return {
     // Kill the container directly instead of powering it off, so that the exit is reported as a crash.
     kill: async (id) => {
+      await host.frozen.thawInstance(id);
       await unpauseIfPaused(container(id));
       await ignoreConflict(ignoreAbsence(container(id).kill() as Promise<unknown>));
     },
@@ -43,6 +51,8 @@ export function createDisturbances(host: HostContext, whereIs: WhereIs): Disturb
     fill: (volumeId) => inMachine(volumeId, fillScript()),
     // The filler files are removed from inside the instance, so a detached volume stays full until it is attached and healed again.
     unfill: (volumeId) => inMachine(volumeId, unfillScript()),
+    freeze: async (volumeId) => host.frozen.freeze(volumeId, locate(volumeId)),
+    thaw: (volumeId) => host.frozen.thaw(volumeId),
     slow: (volumeId, limit) => host.speeds.set(volumeId, limit, whereIs(volumeId)),
   };
 }

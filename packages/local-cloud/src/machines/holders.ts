@@ -17,7 +17,7 @@ export async function useOf(device: string, minor: number): Promise<string | und
  * Whether the device is mounted or otherwise claimed, which makes an exclusive open fail. Scanning mount tables would miss the guest's own
  * mount namespaces.
  */
-async function isClaimed(device: string): Promise<boolean> {
+export async function isClaimed(device: string): Promise<boolean> {
   try {
     const handle = await open(device, constants.O_RDONLY | constants.O_EXCL);
     await handle.close();

@@ -1,5 +1,6 @@
 import type { Engine, EngineFacts } from './engine.js';
 import type { CloudEnvironment } from './environment.js';
+import type { FrozenVolumes } from './frozen-volumes.js';
 import type { ImageStore } from './image-store.js';
 import type { MinorStore } from './minors.js';
 import type { VpcNetworks } from './network-host.js';
@@ -23,6 +24,7 @@ export interface HostContext {
   readonly traffic: TrafficControl;
   readonly sshRelays: SshRelays;
   readonly speeds: SpeedLimits;
+  readonly frozen: FrozenVolumes;
   readonly weights: ProcessorWeights;
   /** Listeners that are notified whenever a container stops. */
   readonly stopListeners: Set<(instanceId: string) => void>;

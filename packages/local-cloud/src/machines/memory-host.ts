@@ -253,6 +253,8 @@ function memoryDisturbances(machines: Map<string, MemoryMachine>, watchers: Memo
     resume: nothing,
     fill: nothing,
     unfill: nothing,
+    freeze: nothing,
+    thaw: nothing,
     slow: nothing,
   };
 }

@@ -60,6 +60,7 @@ export function createPower(host: HostContext): Power {
     on,
     off: async (id, graceSeconds) => {
       stoppedByUs.add(id);
+      await host.frozen.thawInstance(id);
       // A paused guest cannot handle the shutdown signal, so it is killed.
       const isPaused = (await ignoreAbsence(container(id).inspect()))?.State.Paused === true;
       if (isPaused) await unpauseIfPaused(container(id));
@@ -71,6 +72,7 @@ export function createPower(host: HostContext): Power {
     afterExit: async (id) => {
       const facts = await ignoreAbsence(container(id).inspect());
       if (stoppedByUs.has(id) || facts === undefined || facts.State.Running) return 'nothing';
+      await host.frozen.thawInstance(id);
       await unplugDevices(host, container(id), id);
       if (!(await hasRebootMarker(container(id)))) return 'stopped-by-itself';
       await on(id);

@@ -4,8 +4,9 @@ import { everyBase, unfinishedTag } from './base-recipe.js';
 import { listBlackholes, removeBlackhole } from './blackhole.js';
 import { ignoreAbsence, type Engine } from './engine.js';
 import { removeRules } from './firewall.js';
+import { thawLoop } from './frozen-volumes.js';
 import { runHostCommand } from './host-command.js';
-import { listLoopDevices, unbindLoop } from './loop.js';
+import { listLoopDevices, type Loop, unbindLoop } from './loop.js';
 import { createMinorStore } from './minors.js';
 import { imageTag, label, ruleComment } from './names.js';
 
@@ -23,6 +24,7 @@ export interface SweptCloud {
 export async function sweep(engine: Engine, cloud: SweptCloud): Promise<void> {
   const { cloudId, stateDir, registryDir } = cloud;
   const filters = { label: [`${label.cloud}=${cloudId}`] };
+  await thawVolumes(stateDir);
   const containers = await engine.listContainers({ all: true, filters });
   const gone = containers.map(({ Id }) => engine.getContainer(Id).remove({ force: true, v: true }));
   await Promise.all(gone.map((one) => ignoreAbsence(one)));
@@ -31,15 +33,23 @@ export async function sweep(engine: Engine, cloud: SweptCloud): Promise<void> {
     await ignoreAbsence(engine.getNetwork(Id).remove() as Promise<unknown>);
   }
   for (const cidr of await listBlackholes(cloudId)) await removeBlackhole(cloudId, cidr);
-  for (const loop of await listLoopDevices()) {
-    if (loop.file.startsWith(`${stateDir}/`)) await unbindLoop(loop.minor);
-  }
+  for (const { minor } of await listOwnLoops(stateDir)) await unbindLoop(minor);
   await createMinorStore(registryDir, cloudId).releaseAll();
   await removeImages(engine, cloudId);
   for (const base of everyBase) {
     await ignoreAbsence(engine.getImage(unfinishedTag(cloudId, base)).remove() as Promise<unknown>);
   }
   await removeState(stateDir);
+}
+
+async function listOwnLoops(stateDir: string): Promise<readonly Loop[]> {
+  return (await listLoopDevices()).filter(({ file }) => file.startsWith(`${stateDir}/`));
+}
+
+/** A freeze outlives its cloud, and keeps containers from being removed. A guest may have frozen a volume too, so all are thawed. */
+async function thawVolumes(stateDir: string): Promise<void> {
+  // A device that cannot be mounted again, such as one that was detached by force, must not stop the cleanup.
+  await Promise.allSettled((await listOwnLoops(stateDir)).map(({ minor }) => thawLoop(minor)));
 }
 
 /** Removes a cloud's image tags and its dangling images. Images in an image store have another tag and are kept. */

@@ -56,7 +56,8 @@ export function createVolumeHost(host: HostContext): VolumeHost & { readonly whe
         const [from, to] = [volumeFile(volumeId), snapshotFile(snapshotId)];
         if (await copyShared(from, to)) return;
         const at = attachments.of(volumeId);
-        if (at === undefined) await copySparse(from, to);
+        // A frozen file system is consistent already, and a container whose processes wait for it cannot be paused.
+        if (at === undefined || host.frozen.has(volumeId)) await copySparse(from, to);
         else await runWhilePaused(host, at, () => copySparse(from, to));
       }),
     snapshotBytes: async (snapshotId) => (await stat(snapshotFile(snapshotId))).blocks * 512,

@@ -1,5 +1,6 @@
 import type { ImageDefinitionInput } from '@moult/image-builder';
 import { recipeFolder, type ServiceImageRequest, type Source } from '@moult/image-builder/internal';
+import { watchFiles } from './volume-watch.js';
 
 /** The SHA-256 of Debian's arm64 packages, by `PACKAGE VERSION`. `all` marks a package that is the same file on every architecture. */
 export type Arm64Packages = Readonly<Record<string, string>>;
@@ -12,7 +13,7 @@ export function baseName(request: ServiceImageRequest, usual: number): string {
 
 /**
  * Adapts a service's x86-64 recipe to a request: the owners of the base, the architecture, the archive, the node's role and the settings.
- * The image also keeps a copy of the service's log on the data volume.
+ * The image also keeps a copy of the service's log on the data volume, and tests that volume for stalls.
  *
  * The settings are stored as `/usr/lib/moult/settings.json`. `folder` has two scripts: `apply-settings` merges them into the service's
  * configuration before every start, and `test-settings.sh` validates them on the booted image. With `kernel`, it also has
@@ -36,6 +37,7 @@ export function clusterImage(
       { from: 'guest/save-log', to: '/usr/lib/moult/save-log', mode: 0o755 },
       { from: 'guest/save-log.conf', to: '/etc/systemd/system/moult-data.service.d/save-log.conf' },
       { from: 'guest/moult-log.service', to: '/etc/systemd/system/moult-log.service' },
+      ...watchFiles,
     ],
     ...(architecture === 'arm64' && {
       instanceType: 't4g.small',

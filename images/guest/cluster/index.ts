@@ -7,3 +7,4 @@ export {
   settingProblems,
   versionProblems,
 } from './problems.js';
+export { addFence } from './volume-watch.js';

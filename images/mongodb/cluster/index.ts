@@ -1,4 +1,5 @@
 import {
+  addFence,
   baseName,
   clusterImage,
   debianProblems,
@@ -113,6 +114,6 @@ export const images: ServiceImages = {
     // The image test `test-settings.sh` is included even if the user gave no settings: it starts mongod, which also proves that it runs on
     // the base image's kernel.
     const image = clusterImage(recipe, request, { folder, arm64: {}, kernel });
-    return { ...image, tests: [...recipe.tests, { script: 'service/test-settings.sh' }] };
+    return addFence({ ...image, tests: [...recipe.tests, { script: 'service/test-settings.sh' }] });
   },
 };

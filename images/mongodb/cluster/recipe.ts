@@ -22,7 +22,8 @@ export function mongodbImage(version: string, base: string): ImageDefinitionInpu
     base: { name: base, owners: ['136693071363', 'amazon'] },
     installsUpdates: true,
     parameters: {
-      PACKAGES: guestPackages.join(' '),
+      // The fence's hook uses PyMongo.
+      PACKAGES: [...guestPackages, 'python3-pymongo'].join(' '),
       UNITS: guestUnits.join(' '),
       MASKED: guestMasked.join(' '),
     },

@@ -131,7 +131,7 @@ test.each([
 });
 
 const scripts = readdirSync(recipe, { recursive: true, withFileTypes: true })
-  .filter((entry) => entry.isFile() && !/\.(ts|service)$/.test(entry.name))
+  .filter((entry) => entry.isFile() && !/\.(ts|service)$|^fence[-.]/.test(entry.name))
   .map((entry) => [entry.name, join(entry.parentPath, entry.name)]);
 
 test.each(scripts)('%s follows the rules for shell scripts', (_name, path) => {

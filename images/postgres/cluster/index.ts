@@ -1,5 +1,6 @@
 import { arm64 as etcdPackages } from '@moult/etcd-images/internal';
 import {
+  addFence,
   type Arm64Packages,
   baseName,
   clusterImage,
@@ -164,6 +165,10 @@ export const images: ServiceImages = {
     });
     const parameters = { ...image.parameters, UPGRADE_FROM: String(request.upgradeFrom ?? '') };
     // The configuration test also covers the extensions, so it runs without settings too.
-    return { ...image, parameters, tests: [...recipe.tests, { script: 'service/test-settings.sh' }] };
+    return addFence({
+      ...image,
+      parameters,
+      tests: [...recipe.tests, { script: 'service/test-settings.sh' }],
+    });
   },
 };

@@ -61,7 +61,7 @@ export { runScript } from './guest/query-guest.js';
 export { initialisedCommand, markEmpty, readFormatStage } from './guest/format-mark.js';
 export { withdrawInitialise } from './guest/initialise-tag.js';
 export { type FileSystemSize, measureFileSystemSize, growFileSystem } from './guest/file-system.js';
-export { dataPath, guestStatusSchema, type GuestStatus } from './guest/protocol.js';
+export { dataPath, guestStatusSchema, type GuestStatus, volumeStatePath } from './guest/protocol.js';
 export { serviceLogScript } from './guest/scripts/service-log.js';
 export { statusScript } from './guest/scripts/status.js';
 export { readCredentialsExpiry } from './observe/credentials-expiry.js';

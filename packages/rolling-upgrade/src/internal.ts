@@ -85,3 +85,4 @@ export type { Diagnosis } from './plan/diagnosis.js';
 export type { Selection } from './plan/repair.js';
 export { describeProblems, listProblems } from './model/list-problems.js';
 export type { MemberProblem, ProblemKind, Remedy } from './model/problem.js';
+export type { VolumeStall } from './model/mounted-volume.js';

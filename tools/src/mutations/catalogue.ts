@@ -15,6 +15,7 @@ import { carriedFileInvariants } from './data/carried-files.js';
 import { openSearchInvariants } from './data/opensearch.js';
 import { describedInvariants } from './data/described.js';
 import { diagnosisInvariants } from './data/diagnosis.js';
+import { stalledVolumeInvariants } from './data/stalled-volume.js';
 import { distanceInvariants } from './data/distance.js';
 import { describedCreationInvariants } from './data/described-creation.js';
 import { emptyStartInvariants } from './data/empty-start.js';
@@ -127,6 +128,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...evidenceInvariants,
   ...adviceInvariants,
   ...diagnosisInvariants,
+  ...stalledVolumeInvariants,
   ...distanceInvariants,
   ...kafkaInvariants,
   ...isolationInvariants,

@@ -1,4 +1,4 @@
-import type { ObservedDisks, Outcome, ServiceCrash } from '@moult/rolling-upgrade/internal';
+import type { ObservedDisks, Outcome, ServiceCrash, VolumeStall } from '@moult/rolling-upgrade/internal';
 import { redactLog } from '@moult/service';
 import { z } from 'zod';
 
@@ -14,6 +14,9 @@ import { z } from 'zod';
  * - a file `identity` on the volume, with the lines `environment=`, `cluster=` and `node=`, which is checked before use.
  */
 export const dataPath = '/var/lib/moult/data';
+
+/** The folder on tmpfs in which newer images publish the state of the data volume. The file `stalled` exists only during a stall. */
+export const volumeStatePath = '/run/moult-volume';
 
 /** The status that an instance reports about itself. */
 export interface GuestStatus {
@@ -36,6 +39,8 @@ export interface GuestStatus {
         readonly empty?: true;
         /** Present if reading the volume fails. Its identity and content are then unknown. */
         readonly unreadable?: true;
+        /** Present if the volume has stalled. Its content is then unknown. */
+        readonly stall?: VolumeStall;
       };
   /** The addresses that are both in the instance metadata (`local-ipv4s`) and configured on its interface. */
   readonly addresses: readonly string[];
@@ -89,6 +94,17 @@ export const guestStatusSchema: z.ZodType<GuestStatus> = z.object({
       node: z.string(),
       data: z.literal('of-another-user').exactOptional(),
       unreadable: z.literal(true).exactOptional(),
+      stall: z
+        .object({
+          seconds: z.number(),
+          fence: z
+            .union([
+              z.object({ kind: z.enum(['due', 'fenced', 'follower']) }),
+              z.object({ kind: z.literal('blocked'), because: z.string() }),
+            ])
+            .exactOptional(),
+        })
+        .exactOptional(),
       empty: z.literal(true).exactOptional(),
     }),
   ]),

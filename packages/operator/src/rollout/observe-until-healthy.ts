@@ -5,6 +5,7 @@ import type {
   Release,
   ObservedService,
 } from '@moult/rolling-upgrade/internal';
+import { listStalledNodes, markStalledMembers } from './diagnosis/stalled-volumes.js';
 
 /**
  * How often a cluster is observed before a member counts as unhealthy. On a busy host, an SSH login can outlast one observation and a
@@ -62,7 +63,7 @@ export async function observeUntilHealthy(
   for (let observationCount = 1; ; observationCount += 1) {
     const extraMs = Math.min((observationCount - 1) * extraStepMs, maxExtraMs);
     const observe = (): Promise<Observation> => gather(ports, release);
-    const seen = await (ports.deadlines?.extend(extraMs, observe) ?? observe());
+    const seen = markStalledMembers(await (ports.deadlines?.extend(extraMs, observe) ?? observe()));
     const before = failures;
     // EC2 may still list an instance that a run has just terminated. Only a caller that waits longer than usual expects one per node.
     const unsettled = [
@@ -70,7 +71,12 @@ export async function observeUntilHealthy(
       ...(maxObservations > defaultObservations ? listDoubledNodes(seen) : []),
     ];
     failures = new Map(unsettled.map((node) => [node, (before.get(node) ?? 0) + 1]));
-    const isConfirmed = [...failures.values()].every((count) => count >= maxObservations);
+    // A node that reports a stall needs no second observation, which would only wait for its member again.
+    const stalled =
+      maxObservations > defaultObservations ? [] : listStalledNodes(seen).map(({ node }) => node);
+    const isConfirmed = [...failures].every(
+      ([node, count]) => count >= maxObservations || stalled.includes(node),
+    );
     if (isConfirmed || observationCount === 2 * maxObservations) return addCauses(ports, seen);
     await ports.clock.sleep(againMs);
   }

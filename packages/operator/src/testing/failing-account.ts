@@ -178,6 +178,8 @@ export class FailingAccount extends BackupAccount {
       lastLine: '',
       full: [],
       isNearlyFull: false,
+      stalledSeconds: 0,
+      wasReady: false,
     };
   }
 

@@ -1,8 +1,10 @@
+import type { Ports } from '@moult/rolling-upgrade';
 import type {
   MemberProblem,
   ObservedMember,
   ProblemKind,
   UnsafeSetting,
+  VolumeStall,
 } from '@moult/rolling-upgrade/internal';
 import { vi } from 'vitest';
 import { SimulatedOperator } from './simulated-operator.js';
@@ -24,6 +26,8 @@ interface TroubledCluster {
   readonly running: Record<string, MemberProblem[] | undefined>;
   /** Members that reject the login. */
   readonly denied: Set<string>;
+  /** The stalls that the nodes' instances report. */
+  readonly stalls: Record<string, VolumeStall | undefined>;
 }
 
 /** Creates a healthy cluster whose members a test can give problems. */
@@ -32,7 +36,7 @@ export function createCluster(
   unsafe: readonly UnsafeSetting[] = [],
 ): TroubledCluster {
   const operator = new SimulatedOperator(nodes, mostNodes);
-  const cluster: TroubledCluster = { operator, down: {}, running: {}, denied: new Set() };
+  const cluster: TroubledCluster = { operator, down: {}, running: {}, denied: new Set(), stalls: {} };
   const createHands = operator.scenario.hands.bind(operator.scenario);
   vi.spyOn(operator.scenario, 'hands').mockImplementation((faults) => {
     const hands = createHands(faults);
@@ -43,9 +47,22 @@ export function createCluster(
       return { ...seen, unsafe, members };
     };
     Object.assign(hands.ports.driver, { look: inspect });
+    addStalls(hands.ports.eyes, cluster);
     return hands;
   });
   return cluster;
+}
+
+function addStalls(eyes: Ports['eyes'], { stalls }: TroubledCluster): void {
+  const observe = eyes.guests.bind(eyes);
+  const guests: typeof observe = async (...query) =>
+    (await observe(...query)).map((guest) => {
+      const { answer } = guest;
+      if (answer.kind !== 'answered' || answer.volume.kind !== 'mounted') return guest;
+      const stall = stalls[answer.volume.node];
+      return stall ? { ...guest, answer: { ...answer, volume: { ...answer.volume, stall } } } : guest;
+    });
+  Object.assign(eyes, { guests });
 }
 
 function toAnswer(

@@ -1,5 +1,6 @@
 import type { ObservedAgent } from './agent.js';
 import type { AbsenceLimit, DataRepair, DataRepairSchedule } from './data-repair.js';
+import type { MountedVolume } from './mounted-volume.js';
 import type { MemberProblem } from './problem.js';
 import type { ObservedRoots } from './roots.js';
 import type { Downtime } from './downtime.js';
@@ -99,19 +100,7 @@ export interface ObservedGuest {
         readonly kind: 'answered';
         readonly imageTest: 'running' | 'passed' | 'failed';
         readonly service: 'running' | 'stopped';
-        readonly volume:
-          | { readonly kind: 'unmounted' }
-          | {
-              readonly kind: 'mounted';
-              readonly cluster: string;
-              readonly node: string;
-              /** Present if the data is owned by a different user id than the service's user has on this instance. */
-              readonly data?: 'of-another-user';
-              /** Present if the service is not running and its data directory has no file. */
-              readonly empty?: true;
-              /** Present if reading the volume fails. Its identity and content are then unknown. */
-              readonly unreadable?: true;
-            };
+        readonly volume: { readonly kind: 'unmounted' } | MountedVolume;
         /** The IP addresses in the instance's metadata. A moved address counts as arrived once it is listed here. */
         readonly addresses: readonly string[];
         /** Disk usage. Values that the instance does not report are omitted, which is not an error. */

@@ -8,6 +8,8 @@ export type ProblemKind =
   | 'blocked'
   /** Its data volume is full. */
   | 'disk-full'
+  /** Writes to its data volume do not finish. */
+  | 'volume-stalled'
   /** The service says that its files are corrupt. Never report this for a timeout or an I/O error. */
   | 'damaged-data'
   /** Its data is intact, but it can no longer rejoin with it. */

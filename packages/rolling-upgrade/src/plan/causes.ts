@@ -6,7 +6,13 @@ import type { NodeState } from './situation.js';
 import { scarceDisks } from './warnings.js';
 
 /** The problems that can make a service reject intact data. */
-const resembleDamage: readonly ProblemKind[] = ['bad-setting', 'disk-full', 'machine-fault', 'wrong-version'];
+const resembleDamage: readonly ProblemKind[] = [
+  'bad-setting',
+  'disk-full',
+  'machine-fault',
+  'volume-stalled',
+  'wrong-version',
+];
 
 /** The problems that a new instance can cure. */
 const curedByInstance: readonly ProblemKind[] = ['machine-fault', 'stopped'];

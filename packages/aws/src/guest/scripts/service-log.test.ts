@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { dataPath } from '../protocol.js';
+import { dataPath, volumeStatePath } from '../protocol.js';
 import { serviceLogScript } from './service-log.js';
 
 const line = (day: number, host: string) => `2026-01-0${String(day)}T00:00:00.000000+0000 ${host} kv[1]: é\n`;
@@ -19,7 +19,7 @@ function print(files: Record<string, string>, since = '1970-01-01T00:00:01', rea
   return execFileSync('sh', ['-c', `PATH=.:$PATH sh -s kv ${since} | ${reader}`], {
     cwd,
     encoding: 'utf8',
-    input: `tr() { command tr "$@" && touch closed; }\n${serviceLogScript.replaceAll(dataPath, cwd)}`,
+    input: `tr() { command tr "$@" && touch closed; }\n${serviceLogScript.replaceAll(dataPath, cwd).replaceAll(volumeStatePath, `${cwd}/moult-log`)}`,
   });
 }
 
@@ -33,4 +33,8 @@ test('the saved lines precede the journal, and none appears twice', () => {
 test('no file of the volume is open while the reader is slow', () => {
   const reader = '{ read -r line; sleep 0.2; ls; }';
   expect(print({ current: line(1, 'a').repeat(50_000) }, undefined, reader)).toContain('closed');
+});
+
+test('a stalled volume is not read', () => {
+  expect(print({ current: line(1, 'a'), stalled: '12' })).toBe(line(4, 'b'));
 });

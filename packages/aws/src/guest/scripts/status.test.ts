@@ -137,6 +137,20 @@ test.each([
   expect(volume).not.toHaveProperty('empty');
 });
 
+test.each([
+  [undefined, {}],
+  ['fenced', { fence: { kind: 'fenced' } }],
+  ['blocked a peer is down', { fence: { kind: 'blocked', because: 'a peer is down' } }],
+])('a stalled volume is reported without being read: %s', (decision, fence) => {
+  mkdirSync(join(folder, 'moult-volume'));
+  writeFileSync(join(folder, 'moult-volume/identity'), 'environment=dev\ncluster=kv\nnode=kv-1\n');
+  writeFileSync(join(folder, 'moult-volume/stalled'), '34\n');
+  if (decision !== undefined) writeFileSync(join(folder, 'moult-volume/fence'), `${decision}\n`);
+  writeFileSync(join(folder, 'data/identity'), 'node=read-from-the-volume\n');
+  const identity = { environment: 'dev', cluster: 'kv', node: 'kv-1' };
+  expect(status('').volume).toEqual({ kind: 'mounted', ...identity, stall: { seconds: 34, ...fence } });
+});
+
 const released = join(import.meta.dirname, '../../../../../tools/testdata/released');
 
 test.each(readdirSync(released))('the identity that an image of %s wrote is read', (commit) => {

@@ -1,4 +1,4 @@
-import { dataPath } from '../protocol.js';
+import { dataPath, volumeStatePath } from '../protocol.js';
 import { dropFrames, metadata, readFails } from './preamble.js';
 
 /**
@@ -60,15 +60,27 @@ case $service_sub in
 esac
 [ "$running/$result" != stopped/timeout ] || crash=',"killed":true'
 environment= cluster= node= mounted=no data_of=
-if mountpoint -q "$data"; then
-  mounted=yes
+read_identity() {
   while IFS='=' read -r key value; do
     case $key in
       environment) environment=\${environment:-$value} ;;
       cluster) cluster=\${cluster:-$value} ;;
       node) node=\${node:-$value} ;;
     esac
-  done 2>/dev/null <"$data/identity" || :
+  done 2>/dev/null <"$1/identity" || :
+}
+# Nothing is read from a stalled volume, because that could block.
+if { read -r seconds <${volumeStatePath}/stalled; } 2>/dev/null; then
+  mounted=yes
+  read_identity ${volumeStatePath}
+  fence=
+  if { read -r decision because <${volumeStatePath}/fence; } 2>/dev/null; then
+    fence=$(printf ',"fence":{"kind":"%s","because":%s}' "$decision" "$(printf '%s\\n' "$because" | jq -R .)")
+  fi
+  data_of=",\\"stall\\":{\\"seconds\\":$seconds$fence}"
+elif mountpoint -q "$data"; then
+  mounted=yes
+  read_identity "$data"
   if [ -n "$user" ] && [ -n "$(find "$data/$service" ! -user "$user" -print -quit 2>/dev/null)" ]; then
     data_of=',"data":"of-another-user"'
   fi

@@ -1,3 +1,4 @@
+import { gather } from '@moult/rolling-upgrade';
 import { observeAdopted } from '../../adopted/adopted-target.js';
 import { loadRecordedService } from '../../adopted/cluster/services.js';
 import { readManagedAdopted } from '../../adopted/managed-adopted.js';
@@ -6,7 +7,10 @@ import { nodesOf } from '../../provisioned/engine/release-of.js';
 import { openObservedCluster } from '../../provisioned/rollout/open-run.js';
 import { openSsh } from '../../provisioned/rollout/open-ssh.js';
 import { requireLogins, restartUses } from '../../provisioned/rollout/rejected-logins.js';
+import { listStalledNodes } from '../../rollout/diagnosis/stalled-volumes.js';
+import { emptyObservation } from '../../rollout/members.js';
 import { observeUntilHealthy } from '../../rollout/observe-until-healthy.js';
+import { leaveStalledLeader } from '../../rollout/switchover/leave-stalled-leader.js';
 import { type LeaderChange, switchOver, validateSwitchover } from '../../rollout/switchover/switch-over.js';
 import type { CommandRequest } from './index.js';
 import type { OpenAdopted, OpenProvisioned } from '../command.js';
@@ -24,21 +28,24 @@ export async function runProvisioned(
   const names = nodes.map(({ name }) => name);
   validateSwitchover(service, names, node);
   await openSsh(session);
+  await using opened = await openObservedCluster(session, stack);
+  const ports = opened.observationPorts;
+  const target = { cluster: stack.cluster, nodes };
+  const switching = {
+    service,
+    runner: runnerOf(session),
+    scope: session.operations,
+    connection: opened.reach,
+    clock: ports.clock,
+    observe: async () => (await observeUntilHealthy(ports, target)).service,
+  };
+  // The instances are asked before the members, because a query of a stalled member takes until its deadline.
+  const driver = { look: () => Promise.resolve(emptyObservation) };
+  const stalled = listStalledNodes(await gather({ ...ports, driver }, target));
+  if (stalled.length > 0) return await leaveStalledLeader(switching, stalled, node);
   // The former leader may restart, and must then log in to the new one.
   await requireLogins(session, stack, restartUses);
-  await using opened = await openObservedCluster(session, stack);
-  return await switchOver(
-    {
-      service,
-      runner: runnerOf(session),
-      scope: session.operations,
-      connection: opened.reach,
-      clock: opened.observationPorts.clock,
-      observe: async () =>
-        (await observeUntilHealthy(opened.observationPorts, { cluster: stack.cluster, nodes })).service,
-    },
-    { node, confirm },
-  );
+  return await switchOver(switching, { node, confirm });
 }
 
 /** Moves the leader of an adopted cluster. */

@@ -1,6 +1,7 @@
 import type { MemberProblem } from '@moult/rolling-upgrade/internal';
 import { type LogSignature, redactLog, type UnitDiagnostics } from '@moult/service';
-import type { UnitEvidence } from './unit-evidence.js';
+import { describeStall } from './stalled-volumes.js';
+import { longestStartSeconds, type UnitEvidence } from './unit-evidence.js';
 
 /** Errors of the operating system. Safety rule: they precede a service's own signatures, because services also report them as corruption. */
 const systemErrors: readonly LogSignature[] = [
@@ -24,9 +25,6 @@ const systemErrors: readonly LogSignature[] = [
   },
 ];
 
-/** How long (s) a unit that has not reported that it works counts as starting. A replay of the log can take minutes. */
-const longestStartSeconds = 600;
-
 /** Adds the signatures that apply to every service. Pure. */
 export function addSystemErrors(diagnostics: UnitDiagnostics): UnitDiagnostics {
   return { ...diagnostics, signatures: [...systemErrors, ...diagnostics.signatures] };
@@ -38,7 +36,9 @@ export function classifyEvidence(
   diagnostics: UnitDiagnostics,
   secrets: readonly string[],
 ): MemberProblem | null {
-  const { state, lastLine } = evidence;
+  const { state, lastLine, stalledSeconds } = evidence;
+  // A stall explains every other symptom, including a unit that the fence has killed.
+  if (stalledSeconds > 0) return describeStall({ seconds: stalledSeconds });
   const { ready, error, quote = (line: string): string => line } = diagnostics;
   const lines = evidence.lines.slice(evidence.lines.findLastIndex((line) => ready?.test(line)) + 1);
   const lastError = lines.findLast((line) => error.test(line)) ?? (state === 'failing' ? lastLine : '');
@@ -62,12 +62,11 @@ export function classifyEvidence(
 
 /** The problem of a unit that has started recently, and has not yet reported that it works. Null otherwise. Pure. */
 export function findUnfinishedStart(
-  { state, ageSeconds, lines }: UnitEvidence,
+  { state, ageSeconds, wasReady }: UnitEvidence,
   { unit, ready }: UnitDiagnostics,
 ): MemberProblem | null {
   if (state !== 'running' && state !== 'starting') return null;
-  if (ready === undefined || ageSeconds > longestStartSeconds || lines.some((line) => ready.test(line)))
-    return null;
+  if (ready === undefined || ageSeconds > longestStartSeconds || wasReady) return null;
   return { kind: 'catching-up', message: `${unit} is still starting` };
 }
 

@@ -25,6 +25,8 @@ function createInspector(evidence: Partial<UnitEvidence> | Error, now = () => 0)
         lastLine: '',
         full: [],
         isNearlyFull: false,
+        stalledSeconds: 0,
+        wasReady: false,
         ageSeconds: 9_000,
       },
       evidence,
@@ -47,6 +49,7 @@ test.each<[string, Partial<UnitEvidence> | Error, string | undefined]>([
   ['a unit that keeps failing', {}, 'damaged-data'],
   ['a running unit', { state: 'running' }, undefined],
   ['a stopped unit', { state: 'stopped' }, 'stopped'],
+  ['a stalled volume', { stalledSeconds: 12 }, 'volume-stalled'],
   ['a full data volume', { full: ['data'] }, 'disk-full'],
   [
     'a failed allocation on a nearly full volume',
@@ -71,7 +74,7 @@ test.each<[string, Partial<UnitEvidence>, string | undefined]>([
   ['is being started', { state: 'starting' }, 'catching-up'],
   ['is being stopped', { state: 'stopping' }, undefined],
   ['has started long ago', { state: 'running', ageSeconds: 9_000 }, undefined],
-  ['has reported that it works', { state: 'running', lines: ['==> Consul agent running!'] }, undefined],
+  ['has reported that it works', { state: 'running', wasReady: true }, undefined],
   ['has a full disk', { state: 'running', full: ['data'] }, 'disk-full'],
 ])('a member that does not answer, and whose unit %s', async (_, evidence, kind) => {
   const { members } = await createInspector({ lines: [], ageSeconds: 20, ...evidence }).inspect(seen, [

@@ -82,6 +82,8 @@ function describeInspection(kind: MemberProblem['kind'], replace: string): strin
     return 'Its data may still be usable, so none is discarded on advice. Check its image and the other problems first.';
   if (kind === 'access-denied')
     return 'It may lack the latest change of the login. Read its log. A new machine would not help.';
+  if (kind === 'volume-stalled')
+    return `The member returns by itself when its volume does, so check the volume's status in EC2. If you cannot wait, stop its instance, which also ends its leadership, and run: ${replace}`;
   if (kind === 'blocked') return 'Remove what blocks it. A new machine would not help.';
   return `The cause is unknown, so read its log. Only if that shows a fault of this machine, run: ${replace}`;
 }

@@ -1,4 +1,4 @@
-import { dataPath } from '@moult/aws/internal';
+import { dataPath, volumeStatePath } from '@moult/aws/internal';
 import type { ClusterConnection, UnitDiagnostics } from '@moult/service';
 import { z } from 'zod';
 
@@ -18,6 +18,10 @@ export interface UnitEvidence {
   readonly full: readonly ('data' | 'root')[];
   /** Whether less than a tenth of the data volume is free. */
   readonly isNearlyFull: boolean;
+  /** How long the data volume has stalled. 0 if it has not, or if the image does not test it. */
+  readonly stalledSeconds: number;
+  /** Whether a recently started attempt has ever reported that it works. Later lines may have displaced that one from `lines`. */
+  readonly wasReady: boolean;
 }
 
 const schema: z.ZodType<UnitEvidence> = z.object({
@@ -28,9 +32,14 @@ const schema: z.ZodType<UnitEvidence> = z.object({
   lastLine: z.string(),
   full: z.array(z.enum(['data', 'root'])),
   isNearlyFull: z.boolean(),
+  stalledSeconds: z.number(),
+  wasReady: z.boolean(),
 });
 
-/** Prints a `UnitEvidence`. The arguments are the unit and a Perl expression for the relevant lines. It needs no free disk space. */
+/** How long (s) a unit that has not reported that it works counts as starting. A replay of the log can take minutes. */
+export const longestStartSeconds = 600;
+
+/** Prints a `UnitEvidence`. The arguments are the unit, and Perl expressions for the relevant lines and the ready line. It needs no free disk space. */
 const script = `set -u
 export LC_ALL=C
 unit=$1.service
@@ -74,10 +83,14 @@ name_if_full() {
 }
 nearly_full=false
 if mountpoint -q ${dataPath} && df --output=size,avail ${dataPath} | awk 'NR == 2 { exit !($2 < 0.1 * $1) }'; then nearly_full=true; fi
+stalled=$(cat ${volumeStatePath}/stalled 2>/dev/null || echo 0)
+ready=false
+if [ -n "$3" ] && [ "$age" -le ${String(longestStartSeconds)} ] && log all | grep -aqP -e "$3"; then ready=true; fi
 log 5000 | cut -c 1-1000 | grep -aiP -e "$2" | tail -n 40 |
   jq -Rnc --arg state $state --argjson age "$age" --arg last "$(log 1 | cut -c 1-1000)" --arg result "$(show Result)" \\
-    --argjson nearly_full $nearly_full \\
-    '{ state: $state, ageSeconds: $age, result: $result, lines: [inputs], lastLine: $last, full: $ARGS.positional, isNearlyFull: $nearly_full }' \\
+    --argjson nearly_full $nearly_full --argjson stalled "$stalled" --argjson ready $ready \\
+    '{ state: $state, ageSeconds: $age, result: $result, lines: [inputs], lastLine: $last, full: $ARGS.positional, isNearlyFull: $nearly_full,
+      stalledSeconds: $stalled, wasReady: $ready }' \\
     --args $(name_if_full data ${dataPath}) $(name_if_full root /)
 `;
 
@@ -92,6 +105,10 @@ export async function readUnitEvidence(
 ): Promise<UnitEvidence> {
   const patterns = [ready ?? [], error, signatures.map(({ pattern }) => pattern)].flat();
   const relevant = patterns.map(({ source }) => `(?:${source})`).join('|');
-  const { stdout } = await run(node, { text: script, arguments: [unit, relevant], deadlineMs });
+  const { stdout } = await run(node, {
+    text: script,
+    arguments: [unit, relevant, ready?.source ?? ''],
+    deadlineMs,
+  });
   return schema.parse(JSON.parse(stdout));
 }

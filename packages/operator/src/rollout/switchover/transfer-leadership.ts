@@ -109,7 +109,7 @@ export function waitUntilHealthy(switching: Switching, exempt: string | undefine
 }
 
 /** Polls, and prints the reason for waiting whenever it changes. After the deadline, `onDeadline` turns the last reason into the result. */
-async function waitFor<Value>(
+export async function waitFor<Value>(
   { clock, runner, settings }: Switching,
   wait: { readonly what: string; readonly deadlineMs: number },
   attempt: () => Promise<PollResult<Value>>,

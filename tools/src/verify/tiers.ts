@@ -95,6 +95,7 @@ export const soakParts: Parts = {
     'e2e/src/own-cluster/restore.',
     'e2e/src/own-cluster/restored-subscriber.',
     'e2e/src/own-cluster/secrets.',
+    'e2e/src/own-cluster/stalled-volume.',
     'e2e/src/own-cluster/unarchived-wal.',
   ],
   maintenance: [

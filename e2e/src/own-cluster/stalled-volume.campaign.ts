@@ -1,0 +1,125 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { imageStore, Laboratory } from '@moult/laboratory';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { AdvisedCluster } from './advised-cluster.js';
+import { loadService } from './load-service.js';
+import { createSmallCluster } from './small-cluster.js';
+import { TeamFolder } from './team-folder.js';
+import { TimedWriter } from './timed-writer.js';
+
+// The timeout of each test (ms). The tests of a service share one cluster, and run in order.
+const timeout = 1_200_000;
+
+const polling = { timeout: 60_000, interval: 500 };
+
+function report({ service }: AdvisedCluster, result: string): void {
+  process.stdout.write(`result: ${service.name}: ${result}\n`);
+}
+
+function readWatchLog({ lab }: AdvisedCluster, node: string): Promise<string> {
+  return lab.root(node, 'journalctl -q -o short-iso -u moult-volume-watch');
+}
+
+/** Freezes the volumes of these nodes for `seconds`, and runs `work` once they all report the stall. */
+async function freezeDuring(
+  { lab }: AdvisedCluster,
+  nodes: readonly string[],
+  seconds: number,
+  work: () => Promise<void>,
+): Promise<void> {
+  const volumes = await lab.volumes();
+  const { machineFaults } = lab.cloud;
+  try {
+    for (const name of nodes)
+      await machineFaults.inject({ kind: 'volume-frozen', name, volumeId: volumes[name] ?? '' });
+    const frozen = sleep(seconds * 1_000);
+    for (const node of nodes)
+      await expect.poll(() => lab.root(node, 'ls /run/moult-volume'), polling).toContain('stalled');
+    // A wrong diagnosis fails the test, but does not end the measurement.
+    await expect.soft(work()).resolves.toBeUndefined();
+    await frozen;
+  } finally {
+    for (const name of nodes) await machineFaults.heal(name);
+  }
+}
+
+/** Writes during `work`. Then expects that the cluster recovers by itself, and that every member has every acknowledged write. */
+async function writeDuring(cluster: AdvisedCluster, work: (writer: TimedWriter) => Promise<void>) {
+  await using opened = await cluster.lab.openForObservation();
+  await using writer = new TimedWriter(cluster.service, opened.reach);
+  await expect.poll(() => writer.count, polling).toBeGreaterThan(10);
+  await work(writer);
+  const thawedAt = Date.now();
+  await cluster.expectHealthy();
+  report(cluster, `healthy ${String((Date.now() - thawedAt) / 1_000)} s after the thaw`);
+  await writer.stop();
+  await expect.poll(() => writer.listMissing(), polling).toEqual([]);
+  report(cluster, `every member has the ${String(writer.count)} acknowledged writes`);
+}
+
+/** Expects that `status` blames only the stalled node, and that the command which it advises works. */
+async function expectDiagnosis(cluster: AdvisedCluster, stalled: string): Promise<void> {
+  const { nodes, said, next } = await cluster.readStatus();
+  expect(said).toContain(`${stalled} is unhealthy: its data volume has stalled`);
+  const kinds = nodes.flatMap(({ problems }) => problems.map(({ kind }) => kind));
+  // The others may be electing a leader.
+  expect(kinds.filter((kind) => kind !== 'no-quorum')).toEqual(['volume-stalled']);
+  expect(await cluster.team.moult(next)).toContain('the data volume has stalled');
+}
+
+describe.each([
+  { name: 'postgres', hasFence: true, failsOver: true },
+  { name: 'mongodb', hasFence: true, failsOver: true },
+  { name: 'etcd', hasFence: false, failsOver: true },
+  { name: 'consul', hasFence: false, failsOver: false },
+])('$name', { timeout }, ({ name, hasFence, failsOver }) => {
+  let cluster: AdvisedCluster;
+  const cleanUp: AsyncDisposable[] = [];
+
+  beforeAll(async () => {
+    const service = await loadService(name);
+    const team = await TeamFolder.withCheckout();
+    cleanUp.push(team);
+    const lab = await Laboratory.open(service, 3, [], { imageStore });
+    cleanUp.push(lab);
+    await createSmallCluster(team, lab, name);
+    cluster = new AdvisedCluster(service, lab, team);
+  }, timeout);
+  afterAll(async () => {
+    for (const one of cleanUp.toReversed()) await one[Symbol.asyncDispose]();
+  }, timeout);
+
+  // This test comes first, because a member that was fenced recently would also prevent a fence.
+  if (hasFence)
+    test('with all volumes frozen, no member is fenced, and the cluster recovers after the thaw', async () => {
+      const nodes = await cluster.listNodes();
+      await writeDuring(cluster, () =>
+        freezeDuring(cluster, nodes, 120, async () => {
+          expect((await cluster.awaitCause(nodes, 'volume-stalled', /has stalled/)).next).toMatch(/^logs /);
+          expect(await cluster.paste('switchover dev --yes', 4)).toContain('has stalled');
+        }),
+      );
+      const logs = (await Promise.all(nodes.map((node) => readWatchLog(cluster, node)))).join('\n');
+      report(cluster, logs);
+      expect(logs).toContain('fence: blocked');
+      expect(logs).not.toContain('fence: fenced');
+    });
+
+  const outcome = failsOver ? 'writes resume within 90 s' : 'writes wait for the thaw';
+  test(`with the leader's volume frozen, ${outcome}, and the member returns`, async () => {
+    const [leader = ''] = await cluster.listNodes();
+    await writeDuring(cluster, async (writer) => {
+      const frozenAt = Date.now();
+      await freezeDuring(cluster, [leader], hasFence ? 180 : 100, async () => {
+        const switchover = cluster.paste('switchover dev --yes', hasFence ? 0 : 4);
+        const [said] = await Promise.all([switchover, expectDiagnosis(cluster, leader)]);
+        expect(said).toContain(hasFence ? `has taken over from ${leader}` : 'has stalled');
+        await expectDiagnosis(cluster, leader);
+      }).finally(async () => report(cluster, await readWatchLog(cluster, leader)));
+      const pause = writer.findLongestPause(frozenAt);
+      report(cluster, `writes paused for ${String(pause)} s`);
+      expect(pause < 90).toBe(failsOver);
+    });
+    expect((await readWatchLog(cluster, leader)).includes('the fence is lifted')).toBe(hasFence);
+  });
+});

@@ -1,14 +1,21 @@
 import { withManagedAdopted } from '../../adopted/with-managed.js';
-import { upgradeWithBackup } from '../../backup/release-backup.js';
+import { backUpIfIrreversible } from '../../backup/version-step-backup.js';
+import { upgrade } from '../../provisioned/rollout/operate.js';
+import { keepsData } from '../../rollout/backup-choice.js';
 import { findProjectFolder } from '../../account/settings/project-folder.js';
 import { refuseUnrehearsedUpgrade } from '../../locate/adopted-guard.js';
 import { upgradeCluster } from '../../rollout/upgrade.js';
 import type { OpenAdopted, OpenProvisioned } from '../command.js';
 import type { CommandRequest } from './index.js';
 
-/** Upgrades the cluster to the release, or resumes. */
+/** Upgrades the cluster to the release, or resumes. It takes a backup before a step that `rollback` cannot undo, unless that is declined. */
 export function runProvisioned({ session }: OpenProvisioned, { backup }: CommandRequest): Promise<void> {
-  return upgradeWithBackup(session, backup === false ? false : undefined);
+  return upgrade(session, {
+    beforeRollout: async (applied, stack) => {
+      if (keepsData(applied))
+        await backUpIfIrreversible(applied, stack, backup === false ? false : undefined);
+    },
+  });
 }
 
 /** Upgrades the cluster to an image, or resumes. */

@@ -1,16 +1,17 @@
 import { expect, test, vi } from 'vitest';
-import { upgradeWithBackup } from './release-backup.js';
-import * as operate from '../provisioned/rollout/operate.js';
-import * as images from '../provisioned/session/choose-image.js';
-import type { ClusterSession } from '../provisioned/session/cluster-session.js';
-import { SimulatedOperator } from '../testing/simulated-operator.js';
-import * as backups from './backup.js';
+import { runCommand } from '../../testing/run-commands.js';
+import { upgradeCommand } from './index.js';
+import * as operate from '../../provisioned/rollout/operate.js';
+import * as images from '../../provisioned/session/choose-image.js';
+import type { ClusterSession } from '../../provisioned/session/cluster-session.js';
+import { SimulatedOperator } from '../../testing/simulated-operator.js';
+import * as backups from '../../backup/backup.js';
 
 /** Upgrades a cluster of version 1 to a release with this version, up to its first node. Returns the number of backups. */
 async function countBackups(
   serviceVersion: string,
   changes: Partial<ClusterSession> = {},
-  requested?: false,
+  backup = true,
 ): Promise<number> {
   const { scenario, account, service, terraform } = new SimulatedOperator();
   const release = {
@@ -23,7 +24,7 @@ async function countBackups(
     await request?.beforeRollout?.(session, terraform.stack);
   });
   const backUp = vi.spyOn(backups, 'backUpBeforeChange').mockClear().mockResolvedValue();
-  await upgradeWithBackup({ ...account.session, release, ...changes }, requested);
+  await runCommand(upgradeCommand, { ...account.session, release, ...changes }, { backup });
   return backUp.mock.calls.length;
 }
 

@@ -5,7 +5,7 @@ import type { DriverContext } from './options.js';
 import { leaseEnded } from './outcome.js';
 
 /** The limits of one call: its deadline, its abort signal and the check of the run's lease. */
-export interface Limits extends CallOptions {
+export interface Limits extends CallOptions, Pick<Call, 'isUrgent'> {
   readonly signal: AbortSignal;
   readonly beforeSend: () => void;
 }
@@ -22,7 +22,7 @@ export interface LeaderRules<Leader> {
  */
 export async function runAtLeader<Leader>(
   context: Pick<DriverContext<unknown>, 'now' | 'callMs'>,
-  { notAfter }: Call,
+  { notAfter, isUrgent }: Call,
   { find, outcomeOf }: LeaderRules<Leader>,
   act: (leader: Leader, more: Limits) => Promise<Outcome>,
 ): Promise<Outcome> {
@@ -35,7 +35,12 @@ export async function runAtLeader<Leader>(
   try {
     const leader = await find(signal);
     if (leader === null) return { kind: 'again', because: 'no member reports being the leader' };
-    return await act(leader, { signal, beforeSend, deadlineMs: context.callMs });
+    return await act(leader, {
+      signal,
+      beforeSend,
+      deadlineMs: context.callMs,
+      ...(isUrgent && { isUrgent }),
+    });
   } catch (error) {
     return outcomeOf(error);
   } finally {

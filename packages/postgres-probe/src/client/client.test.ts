@@ -4,11 +4,15 @@ import { MemberSilent } from '@moult/member-probe';
 import type { Transport, TransportRequest } from '@moult/member-probe/internal';
 import { afterEach, describe, expect, it } from 'vitest';
 import { postgresClient, type PostgresClient } from './client.js';
+import { restartMember } from './patroni.js';
 
 const nobody: Transport = { label: 'pg-1', request: () => Promise.reject(new Error('nobody there')) };
 
 /** A client of a fake Patroni with one fixed response, and the requests that it received. */
-function patroni(status: number, said: unknown): { client: PostgresClient; asked: TransportRequest[] } {
+function patroni(
+  status: number,
+  said: unknown,
+): { client: PostgresClient; asked: TransportRequest[]; transport: Transport } {
   const asked: TransportRequest[] = [];
   const body = async function* (): AsyncGenerator<Uint8Array> {
     await Promise.resolve();
@@ -23,10 +27,16 @@ function patroni(status: number, said: unknown): { client: PostgresClient; asked
   };
   const database = { host: '127.0.0.1', port: 1, user: 'postgres', database: 'postgres' };
   const login = { name: 'operator', password: 'not-a-secret' };
-  return { client: postgresClient({ database, patroni: { transport, login } }), asked };
+  return { client: postgresClient({ database, patroni: { transport, login } }), asked, transport };
 }
 
 describe('Patroni', () => {
+  it('gives a planned restart its whole deadline, in place of the start timeout', async () => {
+    const { transport, asked } = patroni(200, 'restarted');
+    await restartMember({ transport, deadlineMs: 2_000 }, { deadlineMs: 900_000 });
+    expect(asked).toMatchObject([{ path: '/restart', body: '{"timeout":900}' }]);
+  });
+
   it('responses of versions 3 and 4 are parsed', async () => {
     const own = { name: 'pg-1', scope: 'shop', version: '4.0.7' };
     const { client } = patroni(200, { state: 'running', role: 'primary', pause: true, patroni: own });

@@ -1,6 +1,8 @@
 import type { CallOptions } from '@moult/member-probe';
 import type { ImageRequirement } from '@moult/rolling-upgrade/internal';
+import { type BufferCache, openBufferCache } from './buffer-cache.js';
 import { type MemberSlots, readLogicalSlots } from './logical-slots.js';
+import type { InDatabase } from './databases.js';
 import { readCheckSeconds } from './order-markers.js';
 import { type IndexOrder, type OrderState, readOrder } from './order.js';
 import { deleteKey, type KeyValue, readKeys, writeKey, writeKeyOnce } from './keys.js';
@@ -50,6 +52,8 @@ export interface PostgresClient {
   logicalSlots?(more?: CallOptions): Promise<MemberSlots>;
   /** Tests the files that the data needs from the image. The deadline applies to each database. */
   requirements?(more?: CallOptions): Promise<readonly ImageRequirement[]>;
+  /** The member's shared buffers. The deadline applies to each of their functions. */
+  cache?(more?: CallOptions): BufferCache;
   /** Reads keys from this member's own copy of the table `moult.keys`. */
   readKeys(prefix: string, more?: CallOptions): Promise<readonly KeyValue[]>;
   writeKey(write: { readonly key: string; readonly value: string }, more?: CallOptions): Promise<void>;
@@ -77,6 +81,10 @@ export function postgresClient({
     ...about(question, more),
     shared: 'yes',
   });
+  const inDatabase =
+    (subject: string, more: CallOptions): InDatabase =>
+    (work, name = database.database) =>
+      runInSession({ ...database, database: name }, about(`${subject} of ${name}`, more), work);
   return {
     label,
     status: (more = {}) => {
@@ -96,16 +104,11 @@ export function postgresClient({
         onIndex,
       );
     },
-    prepareOrderChecks: (more = {}) =>
-      prepareDatabases((work, name = database.database) =>
-        runInSession({ ...database, database: name }, about(`index checks of ${name}`, more), work),
-      ),
+    prepareOrderChecks: (more = {}) => prepareDatabases(inDatabase('index checks', more)),
     orderSeconds: (more = {}) => runInSession(database, shared('index check', more), readCheckSeconds),
     logicalSlots: (more = {}) => runInSession(database, shared('logical slots', more), readLogicalSlots),
-    requirements: (more = {}) =>
-      testRequirements((work, name = database.database) =>
-        runInSession({ ...database, database: name }, about(`libraries of ${name}`, more), work),
-      ),
+    requirements: (more = {}) => testRequirements(inDatabase('libraries', more)),
+    cache: (more = {}) => openBufferCache(inDatabase('cache', more), more.deadlineMs ?? deadlineMs),
     patroni: (more = {}) => readPatroniStatus(api, more),
     members: (more = {}) => readPatroniMembers(api, more),
     settings: (more = {}) => readPatroniSettings(api, more),

@@ -184,9 +184,10 @@ export async function switchOver(
   );
 }
 
-/** Restarts the member's PostgreSQL, and resolves when it runs again. */
+/** Restarts the member's PostgreSQL, and resolves when it runs again. The deadline replaces `primary_start_timeout`, which is meant for crashes. */
 export async function restartMember(access: PatroniAccess, options: CallOptions): Promise<void> {
-  await exchange(access, { method: 'POST', path: '/restart', body: {} }, options);
+  const timeout = Math.ceil((options.deadlineMs ?? access.deadlineMs) / 1_000);
+  await exchange(access, { method: 'POST', path: '/restart', body: { timeout } }, options);
 }
 
 /** Makes the member's Patroni write PostgreSQL's configuration and reload it, in its next loop. */

@@ -24,7 +24,7 @@ const prepareDatabase = `do $$ begin
 end $$`;
 
 /** Overrides what a database's owner may have set. The standbys replay the change long before their next check. */
-const ownSettings = `set role none; set search_path = pg_catalog, pg_temp; set default_transaction_read_only = off;
+export const ownSettings = `set role none; set search_path = pg_catalog, pg_temp; set default_transaction_read_only = off;
   set statement_timeout = 0; set synchronous_commit = local`;
 
 /** Prepares every database of a primary. One that fails does not stop a run, because an index check there names what it lacks. */

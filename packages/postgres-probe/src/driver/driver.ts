@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { contextOf, driverFrom, type MemberRefused } from '@moult/member-probe';
 import type { LeaderClaim, Leadership } from '@moult/member-probe/internal';
 import { done, type ServiceDriver } from '@moult/rolling-upgrade';
@@ -5,7 +6,9 @@ import type { Outcome } from '@moult/rolling-upgrade/internal';
 import type { PostgresClient } from '../client/client.js';
 import { PatroniRefused, PostgresRefused } from '../client/refusal.js';
 import { type GuardOutcome, restoreGuard, setGuard } from '../guard/guard.js';
+import { storeStartTimeout } from '../settings/start-timeout.js';
 import { allowDeclaredPlugins, findPluginObstacle } from '../slots/output-plugins.js';
+import { CacheWarmer } from '../warming/cache-warmer.js';
 import { postgresObserver, withVotes } from './observe.js';
 import type { PostgresDriverOptions } from './options.js';
 
@@ -24,7 +27,10 @@ export function postgresDriver(options: PostgresDriverOptions): ServiceDriver {
     writeSentinel: async (client, { key, value }, limits) => {
       // Every run gets here before it stops a member, so even an unplanned failover finds the plugins allowed.
       await allowDeclaredPlugins(client, limits);
-      if (options.adopted !== true) await client.prepareOrderChecks?.({ ...limits, deadlineMs: databaseMs });
+      if (options.adopted !== true) {
+        await storeStartTimeout(client, limits);
+        await client.prepareOrderChecks?.({ ...limits, deadlineMs: databaseMs });
+      }
       const row = await client.writeKeyOnce({ key, value }, limits);
       if (row === null) return { kind: 'again', because: `another client keeps deleting ${key}` };
       return row.value === value ? row.position : { kind: 'refused', because: `${key} holds another value` };
@@ -53,13 +59,16 @@ export function postgresDriver(options: PostgresDriverOptions): ServiceDriver {
 function createLeadership({
   slotKeeper,
   connect,
+  now,
+  adopted,
 }: PostgresDriverOptions): Leadership<PostgresClient, LeaderClaim> {
+  const warmer = new CacheWarmer({ now, sleep, mayInstall: adopted !== true });
   return {
     claim: async (client, limits) => {
       const [database, patroni] = await Promise.all([client.status(limits), client.patroni(limits)]);
       return database.recovering || patroni.unlocked ? null : { name: patroni.name, term: database.timeline };
     },
-    transfer: async ({ node: from, client }, to, limits) => {
+    transfer: async ({ node: from, client, term }, to, limits) => {
       const target = (await client.members(limits)).find(({ name }) => name === to);
       if (target === undefined)
         return { kind: 'refused', because: `${to} is not among the members of ${from}` };
@@ -71,6 +80,9 @@ function createLeadership({
       const successor = (): Promise<PostgresClient> => connect(to, limits.signal);
       const obstacle = await findPluginObstacle({ primary: client, successor }, settings, limits);
       if (obstacle !== null) return { kind: 'again', because: obstacle };
+      const handover = { primary: client, successor, to, term };
+      const warming = limits.isUrgent ? null : await warmer.prepare(handover, limits);
+      if (warming !== null) return warming;
       const delay = await slotKeeper?.prepare({ from, to }, settings, limits);
       if (delay != null) return delay;
       await client.switchOver({ from, to }, limits);

@@ -5,7 +5,12 @@ import type { ClusterValues, MemberValues, ParameterState } from './read-setting
 import type { Values, WantedSettings } from './wanted-settings.js';
 
 /** Patroni's defaults, in seconds. */
-const defaultTimeouts: Values = { ttl: '30', retry_timeout: '10', loop_wait: '10' };
+const defaultTimeouts: Values = {
+  ttl: '30',
+  retry_timeout: '10',
+  loop_wait: '10',
+  primary_start_timeout: '300',
+};
 
 /** The timeouts that Patroni runs with, in seconds. Pure. */
 export function readTimeouts({ config }: Pick<ClusterValues, 'config'>): Values {
@@ -73,7 +78,7 @@ function findUnsettable(
 function findShortLease(cluster: ClusterValues, wanted: Values): readonly string[] {
   const { ttl, retry_timeout: retry, loop_wait: loop } = { ...readTimeouts(cluster), ...wanted };
   const least = Number(loop) + 2 * Number(retry);
-  if (Object.keys(wanted).length === 0 || Number(ttl) >= least) return [];
+  if (!('ttl' in wanted || 'retry_timeout' in wanted) || Number(ttl) >= least) return [];
   return [
     `clusterSettings.ttl must be at least ${String(least)}, not ${String(ttl)}: twice the retry_timeout of ${String(retry)}, plus Patroni's loop_wait of ${String(loop)}.`,
   ];

@@ -61,6 +61,7 @@ const timeouts: ReadonlyMap<string, z.ZodType<string>> = new Map(
   Object.entries({
     ttl: createCountSchema(20, 120, ' of seconds'),
     retry_timeout: createCountSchema(3, 57, ' of seconds'),
+    primary_start_timeout: createCountSchema(0, 300, ' of seconds'),
   }),
 );
 

@@ -34,7 +34,7 @@ test.each([
 test.each([{}, declaring('pgoutput'), { ...declaring('wal2json'), ...storing('"wal2json"') }])(
   'the configuration %j needs no further plugin',
   async (settings) => {
-    const cluster = createCluster(settings);
+    const cluster = createCluster({ ...settings, primary_start_timeout: 3 });
     await cluster.driver.saveSnapshot('plan', 'pg-2', call);
     expect(cluster.changes).toEqual([expect.stringMatching(/^write /)]);
   },

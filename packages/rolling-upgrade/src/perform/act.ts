@@ -5,6 +5,7 @@ import type { Held } from '../journal/lease.js';
 import { type Progress, subjectOf } from '../journal/progress.js';
 import { no, reopen } from '../journal/verdict.js';
 import type { Observation } from '../model/observation.js';
+import { isPlannedChange } from '../plan/order.js';
 import type { Plan } from '../plan/plan.js';
 import type { StopSignal } from './events.js';
 import { checkLeaseForCall } from './hold-lease.js';
@@ -51,7 +52,8 @@ export async function act(ports: Ports, held: Held, what: What): Promise<Acted> 
     decision.step,
     decision.attempt,
   );
-  const call = { token, notAfter: answer.held.until };
+  const isUrgent = decision.effect.kind === 'hand-over' && !isPlannedChange(plan);
+  const call = { token, notAfter: answer.held.until, ...(isUrgent && { isUrgent }) };
   const outcome = await perform(ports, decision.effect, call).catch((cause: unknown): Outcome => ({
     kind: 'unknown',
     because: String(cause),

@@ -5,4 +5,6 @@
 export interface Call {
   readonly token: string;
   readonly notAfter: number;
+  /** Set for a transfer of leadership in a repair or a rollback, which should skip optional preparations. */
+  readonly isUrgent?: true;
 }

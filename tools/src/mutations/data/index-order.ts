@@ -53,7 +53,7 @@ export const indexOrderInvariants: readonly DataInvariant[] = [
       {
         rule: 'a run prepares the checks',
         file: 'packages/postgres-probe/src/driver/driver.ts',
-        find: 'if (options.adopted !== true) await client.prepareOrderChecks',
+        find: 'await client.prepareOrderChecks',
         put: 'if (false) await client.prepareOrderChecks',
         test: ['packages/postgres-probe/src/driver/order-checks.test.ts', 'a run prepares the primary'],
       },

@@ -7,7 +7,9 @@ const scripts = [
   'archive-leftovers.sh',
   'archive-recovery.sh',
   'archive-schedule.sh',
+  'archive-standby.sh',
   'archive-wal',
+  'archive_listing.py',
 ];
 
 /** Adds pgBackRest and its scripts. Every image has them, so that environments with and without point-in-time recovery can share one. */

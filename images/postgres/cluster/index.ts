@@ -13,6 +13,7 @@ import type { ImageDefinitionInput, ServiceImages } from '@moult/image-builder';
 import { recipeFolder, type ServiceImageRequest } from '@moult/image-builder/internal';
 import { postgresImage } from '../recipe/index.js';
 import { addArchive } from './archive.js';
+import { addQuickRecovery } from './recovery.js';
 import { addSlotFetcher } from './slots.js';
 import { chooseDebian, chooseSources, extensionPackages, majorOf, publishedPackage } from './sources.js';
 
@@ -74,7 +75,7 @@ const reserved: readonly ReservedSettings[] = [
 
 const arm64: Arm64Packages = {
   ...etcdPackages,
-  'patroni 4.0.7-3~deb13u1': 'all',
+  'patroni 4.1.5-2': 'all',
   'python3-ydiff 1.4.2-1': 'all',
   'postgresql-15 15.18-0+deb12u1': '3292892a851f0e8c8b52597bb8348fcc36991aa4d1c7de3b075694df009ea4fb',
   'postgresql-15 15.20-0+deb12u1': '50222ef763ffe49b211ff61dd0d2b6eb7e46f77fe71b15e270e355827fcebdd6',
@@ -157,7 +158,7 @@ export const images: ServiceImages = {
   image: (request) => {
     const base = baseName(request, chooseDebian(request));
     const server = postgresImage({ version: request.version, base, sources: chooseSources(request) });
-    const recipe = addSlotFetcher(addArchive(addExtensions(server, request)));
+    const recipe = addQuickRecovery(addSlotFetcher(addArchive(addExtensions(server, request))));
     const image = clusterImage(recipe, request, {
       folder: recipeFolder(import.meta.dirname),
       arm64,

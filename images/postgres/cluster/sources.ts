@@ -5,7 +5,7 @@ import type {
   SourceVariant,
 } from '@moult/image-builder/internal';
 import { debianPostgres } from '../recipe/index.js';
-import { type PostgresSources } from '../recipe/postgres-sources.js';
+import { debian as pinDebianPackage, type PostgresSources } from '../recipe/postgres-sources.js';
 import {
   condaExtensions,
   debianExtensions,
@@ -21,7 +21,7 @@ export const extensionPackages: Readonly<Record<string, readonly string[]>> = {
   postgis: ['postgis-3', 'postgis-3-scripts'],
 };
 
-/** What differs between Debian releases. `usual` has their libraries and Patroni, and `libpq` is the major version of their own libpq. */
+/** What differs between Debian releases. `usual` has their libraries and etcd, and `libpq` is the major version of their own libpq. */
 const releases = {
   12: { codename: 'bookworm', libpq: 15, usual: debianPostgres['15.18'], servers: serversFor12 },
   13: { codename: 'trixie', libpq: 17, usual: debianPostgres['17.12'], servers: serversFor13 },
@@ -62,8 +62,29 @@ export function publishedPackage(
   };
 }
 
+/**
+ * Debian 14's Patroni, which is pure Python. Safety rule: Debian 13's stops a healthy primary if etcd changes its leader during the renewal
+ * of a lease: https://github.com/etcd-io/etcd/issues/21671
+ */
+const patroni: Source = {
+  name: 'patroni',
+  variants: [
+    pinDebianPackage([
+      'forky',
+      'patroni',
+      '4.1.5-2',
+      'eeef341d5a4f92d96973934bc49c18a93ba5bc143796468e2d0475c543db9032',
+    ]),
+  ],
+};
+
 /** Chooses the downloads of a valid request. */
 export function chooseSources(request: ServiceImageRequest): PostgresSources {
+  const chosen = chooseServerSources(request);
+  return { ...chosen, sources: chosen.sources.map((one) => (one.name === patroni.name ? patroni : one)) };
+}
+
+function chooseServerSources(request: ServiceImageRequest): PostgresSources {
   const { version, source, extensions, upgradeFrom, debian } = request;
   // Definitions from before `upgradeFrom` keep their PostgreSQL. A plain 17.12 includes 15.20, because they rely on it to upgrade from 15.
   const original = Object.entries(debianPostgres).find(([one]) => one === version)?.[1];

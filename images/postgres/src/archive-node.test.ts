@@ -121,6 +121,7 @@ test("archiving is turned on without following a link in place of Patroni's conf
   node.write(config, '{}');
   expect(node.run('$archive configure')).toEqual({ status: 0, said: '' });
   expect(node.read(config)).toContain('"archive_mode": "on"');
+  expect(node.read(config)).toMatch(/"restore_command": ".*archive fetch %f %p"/);
 });
 
 test('a base backup is exempt from the timeouts of the cluster’s sessions', () => {

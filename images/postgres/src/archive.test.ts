@@ -27,7 +27,9 @@ function run(code: string, stanzas: Record<string, [number, string, number][]> =
   }));
   writeFileSync(join(cwd, 'info'), JSON.stringify(info));
   writeFileSync(join(cwd, 'settings'), 'days=14 hours=24');
-  const script = `run=. data=.
+  // The archive has all WAL up to the current timeline if the file `continuous` exists.
+  writeFileSync(join(cwd, 'archive-wal'), '#!/bin/sh\ncat >/dev/null; test -e continuous', { mode: 0o755 });
+  const script = `run=. data=. lib=.
 . ${folder}/archive-schedule.sh
 . ${folder}/archive-recovery.sh
 die() { echo "$*"; exit 1; }
@@ -57,11 +59,16 @@ test.each<[string, Parameters<typeof run>[1], RegExp]>([
     /^full/,
   ],
   ['a day after the last one', { own: [[18, 'full', 2]] }, /^diff/],
-  ['a new timeline', { own: [[19.5, 'full', 1]] }, /^diff/],
+  ['a new timeline after a gap', { own: [[19.5, 'full', 1]] }, /^diff/],
   ['a history that is resumed', { own: [[19.25, 'full', 2]], other: [[19.5, 'full', 2]] }, /^diff/],
   ['a recent one', { own: [[19.5, 'full', 2]] }, /^1771201$/],
 ])('the backup that is due for %s', (_, stanzas, expected) => {
   expect(run(schedule(20), stanzas).said).toMatch(expected);
+});
+
+test('a switchover starts no backup, and postpones none that is due', () => {
+  const plan = (at: number) => run(`touch continuous; ${schedule(20)}`, { own: [[at, 'full', 1]] }).said;
+  expect([plan(19.5), plan(18)]).toEqual(['1771201', 'diff; 1728000']);
 });
 
 test('a history is deleted only when the retention no longer reaches into it', () => {

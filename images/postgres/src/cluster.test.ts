@@ -10,13 +10,18 @@ const request = (keys: Partial<ServiceImageRequest>): ServiceImageRequest => ({
   ...keys,
 });
 
+const isNotPatroni = ({ name }: { readonly name: string }): boolean => name !== 'patroni';
+
 test.each([
   ['15.18', 12],
   ['15.20', 13],
   ['17.12', 13],
 ] as const)('%s without further keys keeps its packages and Debian %i', (version, debian) => {
   const { base, sources } = images.image(request({ version }));
-  expect([base.name, sources]).toEqual([`debian-${debian}-amd64-*`, debianPostgres[version].sources]);
+  expect([base.name, sources?.filter(isNotPatroni)]).toEqual([
+    `debian-${debian}-amd64-*`,
+    debianPostgres[version].sources.filter(isNotPatroni),
+  ]);
 });
 
 test.each([
@@ -68,6 +73,15 @@ test.each([
     variants: [{ version: fallback }],
   });
 });
+
+// Safety rule: Patroni 4.0.7 stops a healthy primary when etcd changes its leader.
+test.each([{ version: '15.18' }, { version: '17.12' }, { architecture: 'arm64' }] as const)(
+  '%j has Patroni 4.1.5',
+  (keys) => {
+    const patroni = images.image(request(keys)).sources?.find(({ name }) => name === 'patroni');
+    expect(patroni?.variants).toMatchObject([{ version: '4.1.5' }]);
+  },
+);
 
 // Safety rule: a newer minor version of etcd would prevent a rollback, and releases before 3.5.23 can corrupt their data.
 test.each(['15.18', '15.20', '16.4', '17.12', images.defaultVersion])(

@@ -41,6 +41,7 @@ import { operationInvariants } from './data/operations.js';
 import { postgresInvariants } from './data/postgres.js';
 import { otherDataInvariants } from './data/other-data.js';
 import { productionInvariants } from './data/production.js';
+import { postgresRecoveryInvariants } from './data/postgres-recovery.js';
 import { postgresUpgradeInvariants } from './data/postgres-upgrades.js';
 import { remedyInvariants } from './data/remedies.js';
 import { removalInvariants } from './data/removal.js';
@@ -110,6 +111,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...adoptionInvariants,
   ...postgresInvariants,
   ...postgresUpgradeInvariants,
+  ...postgresRecoveryInvariants,
   ...describedCreationInvariants,
   ...emptyStartInvariants,
   ...initScriptInvariants,

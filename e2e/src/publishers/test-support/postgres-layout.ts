@@ -16,8 +16,8 @@ const debianPackages: readonly {
   readonly entries: Entries;
 }[] = [
   {
-    path: 'pool/main/p/patroni/patroni_4.0.7-3~deb13u1_all.deb',
-    sha256: 'b8a6d276d3adb0c9b8a6d6198575c6081134bd2038b4780d08a6c34375972931',
+    path: 'pool/main/p/patroni/patroni_4.1.5-2_all.deb',
+    sha256: 'eeef341d5a4f92d96973934bc49c18a93ba5bc143796468e2d0475c543db9032',
     entries: { 'usr/bin/patroni': 'patroni' },
   },
   {

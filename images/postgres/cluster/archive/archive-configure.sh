@@ -63,7 +63,8 @@ configure() {
 
 enable_archiving() { # Patroni's configuration
   # pgBackRest takes no backup unless the command has its name.
-  merged=$(as_postgres jq --arg command "$0 push %p # pgbackrest" \
-    '.postgresql.parameters |= { archive_timeout: 60 } + . + { archive_mode: "on", archive_command: $command, archive_library: "" }' "$1")
+  merged=$(as_postgres jq --arg command "$0 push %p # pgbackrest" --arg fetch "$0 fetch %f %p" \
+    '.postgresql.parameters |= { archive_timeout: 60 } + . + { archive_mode: "on", archive_command: $command, archive_library: "" }
+      | .postgresql.recovery_conf.restore_command = $fetch' "$1")
   printf '%s\n' "$merged" | write_file "$1"
 }

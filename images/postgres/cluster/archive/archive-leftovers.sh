@@ -1,6 +1,6 @@
 # Sourced by archive: the WAL that a former primary had not archived. Its standbys have the same segments, but never archive them.
 #
-# Patroni 4.0.7 runs archive_command once for each such segment before a crash recovery or a rewind, and then discards the segment even if
+# Patroni 4.1 runs archive_command once for each such segment before a crash recovery or a rewind, and then discards the segment even if
 # the command has failed (postgresql/rewind.py). After a clean shutdown that needs no rewind, it archives nothing. So the segments are
 # copied to the data volume, and uploaded from there until that succeeds. The member does not wait for the archive to rejoin.
 leftovers=$data/unarchived

@@ -1,5 +1,8 @@
 # Sourced by archive: base backups and retention.
 
+# Which directories of the archive are complete. Every member keeps it current, so that a new primary need not list all WAL.
+summary=$data/archive-summary.json
+
 query() { PGOPTIONS='-c synchronous_commit=local' /usr/bin/psql -XAtq -h /run/postgres -U postgres -d postgres -c "$1"; }
 
 # Fails on a standby.
@@ -24,14 +27,22 @@ list_backups() {
     }] | sort_by(.at)'
 }
 
-# Prints `full` or `diff`, or the time at which the next backup is due. A new timeline gets a backup at once, because a primary that failed
-# may not have archived its last WAL, and a recovery cannot pass that gap.
+# Prints `full` or `diff`, or the time at which the next backup is due. `timeline` is the one on which the newest backup must have ended.
 plan_backup() { # stanza, timeline, now, hours; the backups on standard input
   jq -r --arg stanza "$1" --arg timeline "$2" --argjson now "$3" --argjson hours "$4" '
     ((last.at // 0) + $hours * 3600) as $due
     | if last.stanza == $stanza and last.timeline == $timeline and $now < $due then $due
       elif any(.stanza == $stanza and .type == "full" and .at > $now - 7 * 86400) then "diff"
       else "full" end'
+}
+
+# Whether the newest backup can recover a new timeline. The former primary gets half a minute to upload its last segments.
+reaches_timeline() { # backups, timeline
+  for _ in 1 2 3 4 5 6; do
+    printf '%s' "$1" | "$lib/archive-wal" reaches "$summary" "$2" && return
+    sleep 5
+  done
+  return 1
 }
 
 # Safety rule: a history is deleted only if a backup of a later one is older than the retention, so that no time within it is lost.
@@ -47,6 +58,10 @@ back_up_if_due() { # timeline
   backups=$(list_backups)
   now=$(date +%s)
   plan=$(printf '%s' "$backups" | plan_backup "$own" "$1" "$now" "$hours")
+  # After a change of timeline, a backup reads the whole database. A switchover needs none.
+  # Safety rule: a primary that failed may not have archived its last WAL, and only a new backup lets a recovery pass that gap.
+  due=$(printf '%s' "$backups" | plan_backup "$own" "$(printf '%s' "$backups" | jq -r last.timeline)" "$now" "$hours")
+  if [ "$due" != "$plan" ] && reaches_timeline "$backups" "$1"; then plan=$due; fi
   case $plan in
   full | diff)
     run_on_primary --type="$plan" backup
@@ -73,8 +88,17 @@ test_access() {
   fi
 }
 
-# The uploads have their own loop, because a base backup can take hours.
+summarize_archive() {
+  backups=$(list_backups)
+  printf '%s' "$backups" | "$lib/archive-wal" summarize "$summary"
+}
+
+# The summary and the uploads have their own loops, because a base backup can take hours. At 20 MB/s, ten minutes fill three directories.
 run_schedule() {
+  while :; do
+    "$0" summarize || :
+    sleep 600
+  done &
   while :; do
     test_access
     "$0" upload || :

@@ -14,6 +14,7 @@ const [cluster, engine] = ['packages/operator/src/commands/status', 'packages/ro
 const schedule = target(`${scripts}-schedule.sh`, scriptTests);
 const replay = target(`${scripts}-recovery.sh`, scriptTests);
 const wal = target(`${scripts}-wal`, `${scriptTests}-wal`);
+const listing = target(`${scripts}_listing.py`, `${scriptTests}-wal`);
 const main = target(scripts, `${scriptTests}-node`);
 const leftovers = target(`${scripts}-leftovers.sh`, `${scriptTests}-node`);
 const loop = target(`${scripts}-schedule.sh`, `${scriptTests}-node`);
@@ -47,9 +48,9 @@ export const archiveInvariants: readonly DataInvariant[] = [
       schedule('a needed history stays', '.at < $needed', '.at < $start', 'retention'),
       schedule('an error is no empty archive', '.status.code == 99', 'false', 'unreadable'),
       wal('an early end needs consent', 'not is_reached and last.at != wanted', 'False', 'ends early'),
-      wal('a quiet period is searched', 'last is not None or first == 0', 'True', 'quiet period'),
-      wal('a damaged segment is an error', 'done.returncode != 0', 'False', 'cannot be read'),
-      wal('a promotion has the new segment', 'number < end //', 'number <= end //', 'discarded'),
+      wal('a quiet period is searched', 'last is not None or first == lineage.first', 'True', 'quiet period'),
+      listing('a damaged segment is an error', 'done.returncode != 0', 'False', 'cannot be read'),
+      listing('a promotion has the new segment', 'number < end //', 'number <= end //', 'discarded'),
       leftovers('a segment stays until uploaded', '$((failures + 1)); break;', '1;', 'hands over'),
       leftovers('copies leave room', 'has_room "$leftovers" 0 20', 'true', 'without room'),
       check('a half dropped database fails', '[ "$is_dropped" = t ]', 'false', 'half dropped'),

@@ -1,0 +1,18 @@
+import type { ImageDefinitionInput } from '@moult/image-builder';
+import { recipeFolder } from '@moult/image-builder/internal';
+
+/** Adds the quick failover after a crash, and the service that retains WAL for absent members. */
+export function addQuickRecovery(image: ImageDefinitionInput): ImageDefinitionInput {
+  const [from, units] = ['quick/recovery', '/etc/systemd/system'];
+  return {
+    ...image,
+    folders: { ...image.folders, quick: recipeFolder(import.meta.dirname) },
+    files: [
+      ...(image.files ?? []),
+      { from: `${from}/set-start-timeout`, to: '/usr/lib/moult/set-start-timeout', mode: 0o755 },
+      { from: `${from}/retain-wal`, to: '/usr/lib/moult/retain-wal', mode: 0o755 },
+      { from: `${from}/recovery.conf`, to: `${units}/postgres.service.d/recovery.conf` },
+      { from: `${from}/postgres-retention.service`, to: `${units}/postgres-retention.service` },
+    ],
+  };
+}

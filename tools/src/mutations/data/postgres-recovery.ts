@@ -1,0 +1,72 @@
+import type { DataInvariant, Mutation } from '../mutation.js';
+
+/** Returns a builder of mutations in one file, which one test file kills. */
+function target(
+  file: string,
+  tests: string,
+): (rule: string, find: string, put: string, test: string) => Mutation {
+  return (rule, find, put, test) => ({ rule, file, find, put, test: [`${tests}.test.ts`, test] });
+}
+
+const [image, imageTests, probe] = [
+  'images/postgres/cluster',
+  'images/postgres/src',
+  'packages/postgres-probe/src',
+];
+const standby = target(`${image}/archive/archive-standby.sh`, `${imageTests}/archive-standby`);
+const main = target(`${image}/archive/archive`, `${imageTests}/archive-standby`);
+const schedule = target(`${image}/archive/archive-schedule.sh`, `${imageTests}/archive`);
+const listing = target(`${image}/archive/archive_listing.py`, `${imageTests}/archive-wal`);
+const retention = target(`${image}/recovery/retain-wal`, `${imageTests}/retain-wal`);
+const sources = target(`${image}/sources.ts`, `${imageTests}/cluster`);
+const warmer = target(`${probe}/warming/cache-warmer.ts`, `${probe}/warming/cache-warmer`);
+const driver = target(`${probe}/driver/driver.ts`, `${probe}/warming/cache-warmer`);
+const cache = target(`${probe}/client/buffer-cache.ts`, `${probe}/client/buffer-cache`);
+const engine = target(
+  'packages/rolling-upgrade/src/perform/act.ts',
+  'packages/rolling-upgrade/src/perform/act',
+);
+
+/** Invariants of PostgreSQL's failovers, switchovers and returning members. */
+export const postgresRecoveryInvariants: readonly DataInvariant[] = [
+  {
+    id: 'postgres-catch-up',
+    rules: [
+      standby('the timeline is compared', '[ "${1%????????????????}" = "$expected" ]', 'true', 'own history'),
+      standby('a promotion has the new segment', '"$number" -lt', '"$number" -le', 'own history'),
+      standby('the stanza is compared', '[ "$stanza" = "$(read_stanza "$PWD")" ]', 'true', 'another history'),
+      standby('a promotion does not wait', '[ ! -e promote ] &&', '', 'a rewind'),
+      retention('a checkpoint has room', "- facts['settings']['max_wal_size'] / 2", '', '85 %'),
+      retention('the volume keeps a reserve', "- FREE_SHARE * facts['size']", '', '85 %'),
+      retention('other slots stay', 'name in names and', '', 'is advanced'),
+    ],
+    callSites: [
+      standby('the history is checked', 'is_in_history "$1" "$current" || return 1', 'cat', 'own history'),
+      main('no status stops the standby', '(fetch_wal "$@") || exit 1', 'fetch_wal "$@"', 'never stops'),
+      retention('the limit bounds the setting', 'min(limit, most)', 'most', '85 %'),
+      retention('a full member lowers it', "if lowered < record['raised']", 'if False', 'lowers'),
+      retention('slots are limited', 'in list_oversized_slots(facts, others)', 'in []', 'is advanced'),
+    ],
+  },
+  {
+    id: 'postgres-handover',
+    rules: [
+      listing('every segment is needed', 'self.find_end(promotion) == promotion', 'True', 'is reached'),
+      listing(
+        'a summary is of a full directory',
+        'len(uploads) == SEGMENTS_PER_LOG',
+        'uploads',
+        'summarized',
+      ),
+      warmer('warming has a limit', '&& now() < until', '', 'a minute at most'),
+      cache('the schema is trusted', 'and ${isTrustedSchema}', '', 'warming'),
+    ],
+    callSites: [
+      schedule('a gap starts a backup', '&& reaches_timeline "$backups" "$1"', '', 'backup that is due'),
+      warmer('a stall skips warming', '|| !(await this.#canCommit(primary, limits))', '', 'cannot commit'),
+      driver('a repair skips warming', 'limits.isUrgent ? null :', '', 'a repair'),
+      engine('a repair is urgent', '!isPlannedChange(plan)', 'false', 'as urgent'),
+      sources('images have the newer Patroni', '? patroni : one', '? one : one', 'has Patroni'),
+    ],
+  },
+];

@@ -43,9 +43,10 @@ export class ArchivingCluster implements AsyncDisposable {
   }
 
   /** Builds the image, creates `dev`, and waits for its first base backup. */
-  async create(): Promise<void> {
+  async create(sizeGiB = 2): Promise<void> {
     await defineSmallCluster(this.team, this.lab, 'postgres', ['scratch']);
     await this.team.edit('"volume":', '"pointInTimeRecovery":true,"backup":{"maxAge":"26h"},"volume":');
+    await this.team.edit('"sizeGiB":2', `"sizeGiB":${String(sizeGiB)}`);
     await this.moult('apply dev --yes');
     await vi.waitFor(async () => expect((await this.readArchive('dev')).passesMonitoring).toBe(true), slowly);
   }

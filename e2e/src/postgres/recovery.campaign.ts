@@ -10,6 +10,7 @@ import {
 } from '@moult/laboratory';
 import { afterAll, beforeAll, beforeEach, expect, onTestFailed, test } from 'vitest';
 import { ArchivingCluster, slowly } from '../own-cluster/archiving-cluster.js';
+import { startHeavyLoad } from '../test-support/heavy-load.js';
 import { measureStatus } from './measure-status.js';
 import { asPostgres, RecoveringCluster } from './recovering-cluster.js';
 
@@ -22,6 +23,13 @@ let members: RecoveringCluster;
 let application: Application;
 
 const report = (text: string): boolean => process.stdout.write(`${new Date().toISOString()} ${text}\n`);
+
+/** Runs a step under 20 MB/s of inserts. */
+async function runUnderLoad(step: () => Promise<unknown>): Promise<void> {
+  await using load = await startHeavyLoad(lab);
+  await step();
+  report(`load: ${JSON.stringify(load.stop())}`);
+}
 
 beforeAll(async () => {
   cluster = await ArchivingCluster.open();
@@ -68,7 +76,7 @@ test('a switchover warms the cache of the successor, and starts no backup', { ti
   expect(Number(blocks)).toBeGreaterThanOrEqual(10_000);
 
   await members.query(primary, 'drop extension pg_buffercache');
-  await cluster.moult(`switchover dev ${successor} --yes`);
+  await runUnderLoad(() => cluster.moult(`switchover dev ${successor} --yes`));
   expect(await members.query(successor, cached)).toBe(blocks);
   const time = await cluster.readTime(await lab.instanceOf(successor));
   // The schedule would begin a backup after at most 40 s.
@@ -92,6 +100,7 @@ test('a switchover warms the cache of the successor, and starts no backup', { ti
 
 test('writes resume within seconds if the recovery of a crashed primary hangs', { timeout }, async () => {
   const { primary } = await members.waitForRoles();
+  await using _load = await startHeavyLoad(lab);
   const wasHeld = await members.holdStartup(primary, '300 kill');
   const killedAt = Date.now();
   await expect.poll(wasHeld, { timeout: 30_000 }).toBe(true);
@@ -154,7 +163,7 @@ test(
     expect(await members.hasSegment(primary, needed)).toBe(false);
     await lab.root(primary, `rm ${ballast}`);
 
-    await cluster.moult(`replace dev ${absent} --yes`);
+    await runUnderLoad(() => cluster.moult(`replace dev ${absent} --yes`));
     const restored = await lab.root(absent, "journalctl -u postgres -o cat | grep 'restored log file'");
     report(restored);
     expect(restored).toContain(needed);

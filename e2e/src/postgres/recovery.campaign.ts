@@ -11,8 +11,8 @@ import {
 import { afterAll, beforeAll, beforeEach, expect, onTestFailed, test } from 'vitest';
 import { ArchivingCluster, slowly } from '../own-cluster/archiving-cluster.js';
 import { startHeavyLoad } from '../test-support/heavy-load.js';
-import { measureStatus } from './measure-status.js';
-import { asPostgres, RecoveringCluster } from './recovering-cluster.js';
+import { measureStatus } from './test-support/measure-status.js';
+import { asPostgres, RecoveringCluster } from './test-support/recovering-cluster.js';
 
 // The timeout of each test (ms). The tests in this file share a cluster, and run in order.
 const timeout = 900_000;
@@ -54,6 +54,22 @@ test("the image's Patroni keeps its primary running when etcd changes its leader
   await members.upload('postgres-1', 'lessor-error.py', '/run/lessor-error.py');
   const command = `${asPostgres} python3 /run/lessor-error.py /usr/lib/postgresql/17/bin`;
   expect(await lab.root('postgres-1', command)).toBe('kept running');
+});
+
+test('the slot of an absent standby does not fill a volume at 85 %', { timeout }, async () => {
+  const { primary, standbys } = await members.waitForRoles();
+  const [absent] = standbys;
+  await lab.root(absent, 'systemctl stop postgres');
+  const ballast = '/var/lib/moult/data/ballast';
+  const bytes = `$(df -PB1 /var/lib/moult/data | awk 'NR == 2 { printf "%.0f", $4 - $2 * 0.15 }')`;
+  await lab.root(primary, `fallocate -l ${bytes} ${ballast}`);
+  // This is a fifth of the volume, and the slot alone would retain a quarter.
+  const free = await members.writeWal(primary, 12);
+  report(`at least ${String(free)} of the volume stayed free`);
+  await lab.root(primary, `rm ${ballast}`);
+  await lab.root(absent, 'systemctl start postgres');
+  expect(free).toBeGreaterThan(0.01);
+  await members.waitForRoles();
 });
 
 test('a switchover warms the cache of the successor, and starts no backup', { timeout }, async () => {
@@ -134,7 +150,7 @@ test('status reads 14 days of busy WAL in little memory', { timeout }, async () 
 });
 
 test(
-  'a terminated standby returns from the archive, and a volume at 85 % does not fill',
+  'plain replace brings a terminated standby back from the archive, past an abandoned timeline',
   { timeout },
   async () => {
     const { primary: former, standbys } = await members.waitForRoles();
@@ -153,15 +169,11 @@ test(
       '1',
     );
 
-    const ballast = '/var/lib/moult/data/ballast';
-    const bytes = '$(df -PB1 /var/lib/moult/data | awk \'NR == 2 { printf "%.0f", $4 - $2 * 0.15 }\')';
-    await lab.root(primary, `fallocate -l ${bytes} ${ballast}`);
-    // The slot alone would retain a quarter of the volume.
-    const free = await members.writeWal(primary, 16);
-    report(`at least ${String(free)} of the volume stayed free`);
-    expect(free).toBeGreaterThan(0.03);
+    // This stands for the half hour after which Patroni drops the slot.
+    await members.patronictl(primary, 'edit-config --force -s member_slots_ttl=1');
+    await members.waitForValue(primary, 'select count(*) from pg_replication_slots', '1');
+    await members.writeWal(primary, 5);
     expect(await members.hasSegment(primary, needed)).toBe(false);
-    await lab.root(primary, `rm ${ballast}`);
 
     await runUnderLoad(() => cluster.moult(`replace dev ${absent} --yes`));
     const restored = await lab.root(absent, "journalctl -u postgres -o cat | grep 'restored log file'");

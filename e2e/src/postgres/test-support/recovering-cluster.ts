@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { askPostgres, findPostgresPrimary } from '@moult/laboratory';
 import { expect } from 'vitest';
-import { type ArchivingCluster, slowly } from '../own-cluster/archiving-cluster.js';
+import { type ArchivingCluster, slowly } from '../../own-cluster/archiving-cluster.js';
 
 /** The prefix of a command that root runs as postgres. */
 export const asPostgres = 'cd /; runuser -u postgres --';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { ArchivingCluster } from '../own-cluster/archiving-cluster.js';
+import type { ArchivingCluster } from '../../own-cluster/archiving-cluster.js';
 import { asPostgres, RecoveringCluster } from './recovering-cluster.js';
 
 /** One run of `status`. `days` is the length of the range that it has reported, and `peakMiB` the largest process on the node. */
@@ -31,7 +31,7 @@ export async function measureStatus(
   await run(`systemctl stop postgres-backups; ${configure(1, 0)}; cp ${program} ${program}.real`);
   await new RecoveringCluster(cluster).upload(
     primary,
-    '../../../images/postgres/src/testing/busy-archive.sh',
+    '../../../../images/postgres/src/testing/busy-archive.sh',
     `${program}.new`,
   );
   await run(`mv ${program}.new ${program}`);

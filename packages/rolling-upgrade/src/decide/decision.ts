@@ -49,7 +49,7 @@ export interface Wait {
 }
 
 /** How often a bake time has restarted, and the reason for the last time. */
-export interface Restarts {
+interface Restarts {
   readonly count: number;
   readonly because: string;
 }

@@ -25,8 +25,7 @@ export const createSnapshot: Action = defineAction({
   async run(context, params) {
     const volume = findVolume(context, params.VolumeId);
     const tags = params.TagSpecification['snapshot'] ?? {};
-    const snapshot = await takeSnapshot(context, volume.id, params.Description ?? '');
-    if (Object.keys(tags).length > 0) context.store.tags.put(snapshot.id, tags);
+    const snapshot = await takeSnapshot(context, volume.id, params.Description ?? '', tags);
     return snapshotXml(snapshot, context.accountId, tags);
   },
 });
@@ -47,6 +46,7 @@ export async function takeSnapshot(
   context: Context,
   volumeId: string,
   description: string,
+  tags: Readonly<Record<string, string>> = {},
 ): Promise<Snapshot> {
   const { snapshots } = context.store;
   await waitForLaunchVolume(context, findVolume(context, volumeId));
@@ -62,15 +62,26 @@ export async function takeSnapshot(
     startTime: context.clock.now(),
     content: volume.kind === 'data' ? { kind: 'volume' } : await captureRootFiles(context, volume),
   };
-  if (volume.kind === 'data') await context.host.volumes.snapshot(volumeId, snapshot.id);
-  const fullBytes =
-    volume.kind === 'data' ? await context.host.volumes.snapshotBytes?.(snapshot.id) : undefined;
-  snapshots.put(snapshot.id, { ...snapshot, fullBytes });
+  // The snapshot is listed during the copy, which can outlast a client's timeout. Otherwise each retry would start another copy.
+  snapshots.put(snapshot.id, snapshot);
+  if (Object.keys(tags).length > 0) context.store.tags.put(snapshot.id, tags);
+  if (volume.kind === 'data') await copyData(context, snapshot);
   context.work.queue(snapshot.id, `complete ${snapshot.id}`, async () => {
     await context.pause(context.latency.snapshot);
     snapshots.change(snapshot.id, (current) => ({ ...current, state: 'completed' }));
   });
   return snapshot;
+}
+
+async function copyData({ host, store: { snapshots } }: Context, { id, volumeId }: Snapshot): Promise<void> {
+  try {
+    await host.volumes.snapshot(volumeId, id);
+  } catch (error) {
+    snapshots.change(id, (current) => ({ ...current, state: 'error' }));
+    throw error;
+  }
+  const fullBytes = await host.volumes.snapshotBytes?.(id);
+  snapshots.change(id, (current) => ({ ...current, fullBytes }));
 }
 
 /** Captures a root volume's files for a snapshot. A detached root volume cannot change, so its saved files are shared instead of copied. */

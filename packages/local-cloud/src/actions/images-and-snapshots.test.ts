@@ -24,6 +24,25 @@ async function imageOf(cloud: PaperCloud, name: string, ...devices: readonly str
   return text(imageId);
 }
 
+test('a snapshot is listed with its tags while it is copied, and has failed if the copy does', async () => {
+  const cloud = await paperCloud({ staleReads: 'off' });
+  const volume = await cloud.call('CreateVolume', 'AvailabilityZone=us-east-1a&Size=1');
+  await cloud.clock.advance(1000);
+  const copy = Promise.withResolvers<undefined>();
+  cloud.host.volumes.snapshot = () => copy.promise;
+  const tag =
+    'TagSpecification.1.ResourceType=snapshot&TagSpecification.1.Tag.1.Key=plan&TagSpecification.1.Tag.1.Value=a';
+  const created = cloud.refusal('CreateSnapshot', `VolumeId=${text(volume['volumeId'])}&${tag}`);
+  const list = async () => {
+    await cloud.clock.advance(20_000);
+    return JSON.stringify(await cloud.call('DescribeSnapshots', 'Filter.1.Name=tag:plan&Filter.1.Value.1=a'));
+  };
+  expect(await list()).toContain('"status":"pending"');
+  copy.reject(new Error('no room'));
+  expect(await created).toContain('no room');
+  expect(await list()).toContain('"status":"error"');
+});
+
 test('DeleteAssociatedSnapshots deletes no snapshot that another image is launched from', async () => {
   const cloud = await paperCloud();
   const instance = await cloud.launch();

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import { link, open, rename, rm, truncate } from 'node:fs/promises';
+import { link, open, rename, rm, stat, statfs, truncate } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import { HostCommandFailed, runHostCommand } from './host-command.js';
 import { followSize } from './loop.js';
 import type { UnwrittenBlocks } from './port.js';
@@ -29,8 +30,14 @@ export async function extend(
 /** The time limit for copying a large volume on a slow disk. */
 const copyTimeoutMs = 30 * 60_000;
 
-/** Copies a volume file atomically, as a reflink if the file system supports it and as a sparse copy otherwise. */
-export async function copySparse(from: string, to: string): Promise<void> {
+/**
+ * Copies a volume file atomically, as a reflink if the file system supports it and as a sparse copy otherwise. Rejects if the copy would
+ * leave less than `reserveBytes` free, because a full disk breaks every program on the host.
+ */
+export async function copySparse(from: string, to: string, reserveBytes: number = 2 ** 30): Promise<void> {
+  const [{ blocks }, { bavail, bsize }] = await Promise.all([stat(from), statfs(dirname(to))]);
+  if (bavail * bsize - blocks * 512 < reserveBytes)
+    throw new Error(`The host's disk has no room for a copy of ${from}.`);
   const partial = `${to}.partial`;
   await runHostCommand('cp', ['--reflink=auto', '--sparse=always', from, partial], {
     timeoutMs: copyTimeoutMs,

@@ -1,4 +1,5 @@
 import { addAbortListener } from 'node:events';
+import { statfsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { LocalCloud } from '@moult/local-cloud';
 import type { Evidence } from '../checks/evidence.js';
@@ -6,6 +7,7 @@ import type { ClientsOrder, ClusterRoute } from '../clients/messages.js';
 import { beginLoad, type ClientsProcess, startClients } from '../clients/start-clients.js';
 import type { HostOrder } from '../host/host-watch.js';
 import { followMachines } from '../host/machines.js';
+import { guardDisk } from '../load/guard-disk.js';
 import type { Voters } from '../scenario/scenario.js';
 import type { Now } from '../show/show.js';
 import { processClock } from '../traffic/clock.js';
@@ -48,7 +50,7 @@ export async function startWatching(
     load?.[Symbol.dispose]();
   };
   using _ = addAbortListener(signal, kill);
-  const stopLoad = load && (await beginLoad(route, load));
+  const loading = load && guardDisk(await beginLoad(route, load), () => readFreeBytes(local), processClock);
   const sent = await startClients({ route, ...traffic, host: hostOrder(route, local) }, clients);
   const machines = local === null ? null : followMachines(local, route.description, sent.machines);
   watch.onReplaced = (replaced) => sent.inPlace(nodes.filter((node) => !replaced.has(node)));
@@ -57,15 +59,23 @@ export async function startWatching(
     live: sent.live,
     now: { lines: () => statusLines(sent.live(), nodes, watch.replaced) },
     stop: async () => {
-      const [watched, reached] = await Promise.all([sent.stop(), stopLoad?.()]);
+      const [watched, reached] = await Promise.all([sent.stop(), loading?.stop()]);
       return { watched, load: reached };
     },
     [Symbol.dispose]: () => {
       watch.onReplaced = () => undefined;
       machines?.[Symbol.dispose]();
+      loading?.[Symbol.dispose]();
       kill();
     },
   };
+}
+
+/** The free space beside the local cloud's volumes. On AWS, the load writes nothing to this host. */
+function readFreeBytes(local: LocalCloud | null): number {
+  if (local === null) return Infinity;
+  const { bavail, bsize } = statfsSync(dirname(local.callLogPath));
+  return bavail * bsize;
 }
 
 /**

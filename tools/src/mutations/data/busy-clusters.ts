@@ -69,4 +69,25 @@ export const busyClusterInvariants: readonly DataInvariant[] = [
       },
     ],
   },
+  {
+    id: 'host-disk',
+    rules: [
+      {
+        rule: "a heavy load stops before the host's disk is full",
+        file: 'packages/rehearsal/src/load/guard-disk.ts',
+        find: 'readFreeBytes() >= reserveGiB * 2 ** 30',
+        put: 'true',
+        test: ['packages/rehearsal/src/load/guard-disk.test.ts', 'before the disk is full'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'the copy of a volume leaves a reserve',
+        file: 'packages/local-cloud/src/machines/volume-file.ts',
+        find: 'bavail * bsize - blocks * 512 < reserveBytes',
+        put: 'false',
+        test: ['packages/local-cloud/src/machines/volume-file.test.ts', 'is refused before it begins'],
+      },
+    ],
+  },
 ];

@@ -34,9 +34,12 @@ const fakes = vi.hoisted(() => ({
 }));
 
 // Only Terraform's part of each command runs: there are no nodes to observe.
-vi.mock('@moult/cluster-stack', async (original) => ({
+vi.mock('@moult/cluster-stack/internal', async (original) => ({
   ...(await original<object>()),
-  synthesiseCluster: (spec: ClusterSpec) => fakes.specs.push(spec) && fakes.folder,
+  loadSynthesis: () =>
+    Promise.resolve({
+      synthesiseCluster: (spec: ClusterSpec) => fakes.specs.push(spec) && fakes.folder,
+    }),
 }));
 vi.mock('../../backup/backup.js', () => ({ backUpBeforeChange: fakes.backUp }));
 vi.mock('../../provisioned/rollout/data-versions.js', () => ({ observeDataVersions: fakes.observe }));

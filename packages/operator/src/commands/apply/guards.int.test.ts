@@ -19,12 +19,15 @@ import { repairDefined, admitStep } from '../../testing/run-commands.js';
 const terraform = vi.hoisted(() => ({ folder: '', releases: [] as string[] }));
 
 // Only Terraform's part of each command runs: there are no nodes to observe.
-vi.mock('@moult/cluster-stack', async (original) => ({
+vi.mock('@moult/cluster-stack/internal', async (original) => ({
   ...(await original<object>()),
-  synthesiseCluster: ({ release }: { release: string }) => {
-    terraform.releases.push(release);
-    return terraform.folder;
-  },
+  loadSynthesis: () =>
+    Promise.resolve({
+      synthesiseCluster: ({ release }: { release: string }) => {
+        terraform.releases.push(release);
+        return terraform.folder;
+      },
+    }),
 }));
 vi.mock('../../rollout/plan.js', () => ({ planCluster: () => Promise.resolve({ hasChanges: true }) }));
 vi.mock('../../provisioned/rollout/create.js', () => ({

@@ -34,12 +34,10 @@ const fakes = vi.hoisted(() => ({
 }));
 
 // Only Terraform's part of each command runs: there are no nodes to observe.
+const synthesiseCluster = (spec: ClusterSpec) => fakes.specs.push(spec) && fakes.folder;
 vi.mock('@moult/cluster-stack/internal', async (original) => ({
   ...(await original<object>()),
-  loadSynthesis: () =>
-    Promise.resolve({
-      synthesiseCluster: (spec: ClusterSpec) => fakes.specs.push(spec) && fakes.folder,
-    }),
+  loadSynthesis: () => Promise.resolve({ synthesiseCluster }),
 }));
 vi.mock('../../backup/backup.js', () => ({ backUpBeforeChange: fakes.backUp }));
 vi.mock('../../provisioned/rollout/data-versions.js', () => ({ observeDataVersions: fakes.observe }));

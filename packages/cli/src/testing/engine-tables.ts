@@ -18,7 +18,7 @@ const meanings: Readonly<Record<Exclude<keyof Settings, 'deadlinesMs' | 'memberM
   freshMs: 'maximum age of an observation',
   maxLag: 'maximum replication lag in log entries (PostgreSQL: 8 kB pages)',
   maxAttempts: 'attempts of one step before the run halts',
-  launchAhead: '`next` boots the next instance during the bake time; `none` does not',
+  launchAhead: '`next` boots each new instance one turn early; `none` does not',
   leaseMs: 'duration of the lease',
   callMs: 'longest call; a lease that expires sooner is renewed first',
 };

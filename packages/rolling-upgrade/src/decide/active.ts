@@ -10,6 +10,7 @@ import { isCreationAbandoned } from './abort-wait.js';
 import { halfConverted, nodeWithoutMachine } from './data-site.js';
 import { isWithdrawn } from './membership.js';
 import { isSafePoint } from './safe-point.js';
+import { mayLaunchAhead } from './launch-ahead.js';
 import {
   moveOf,
   movesOf,
@@ -120,22 +121,15 @@ export function startedExcept(situation: Situation, halted: readonly Subject[]):
 
 /** The steps of the current wave (a single node in a plan without waves), plus the early instance launches for the next wave. */
 function nextWave(situation: Situation, left: readonly Move[]): readonly Active[] {
-  const { plan, progress } = situation;
   const current = nextMove(situation, left);
   if (current === undefined) return [];
   const wave = waveOf(left, current);
   const now = wave.flatMap((move) => whole(situation, move));
-  const baking = wave.every(({ node }) => subjectOf(progress, node).steps.prove !== undefined);
-  const mayLaunchAhead = plan.strategy === 'swap' && plan.settings.launchAhead === 'next' && baking;
-  const next =
-    mayLaunchAhead && plan.resize === undefined
-      ? nextMove(
-          situation,
-          left.filter((move) => !wave.includes(move)),
-        )
-      : undefined;
+  const later = left.filter((move) => !wave.includes(move));
+  const next = mayLaunchAhead(situation, wave) ? nextMove(situation, later) : undefined;
   const ahead = next === undefined ? [] : waveOf(left, next);
-  return [...now, ...ahead.flatMap((move) => until(situation, move, aheadUntil))];
+  // The launches come first, because the current wave may not wait again before it stops its members.
+  return [...ahead.flatMap((move) => until(situation, move, aheadUntil)), ...now];
 }
 
 /**

@@ -1,9 +1,10 @@
 import { decide } from '../decide/decide.js';
 import type { Decision, Wait, Watch } from '../decide/decision.js';
+import { listQueriedNodes } from '../decide/launch-ahead.js';
 import { pauseMs } from '../decide/pause.js';
 import { applyMemberMs } from '../decide/raise-member-timeout.js';
 import { rootsInProgress } from '../decide/root-site.js';
-import { keyOf, nodesInHand, nodesOut, chooseScope, type Situation } from '../decide/site.js';
+import { keyOf, nodesOut, chooseScope, type Situation } from '../decide/site.js';
 import { IllegalFact } from '../journal/illegal-fact.js';
 import type { Held } from '../journal/lease.js';
 import type { Fact } from '../journal/fact.js';
@@ -117,7 +118,7 @@ class Run {
         if (progress.memberMs !== undefined) this.#ports.setMemberMs?.(progress.memberMs);
         const { nodes, members, focus } = chooseScope(progress, observation);
         const scope = { nodes, members, focus, ...rootsInProgress(progress) };
-        observation = await gather(this.#ports, this.#plan(), nodesInHand(progress), scope);
+        observation = await gather(this.#ports, this.#plan(), listQueriedNodes(progress), scope);
         this.#observingMs = this.#ports.clock.now() - observation.at;
         yield buildObservationEvent({ plan: this.#plan(), progress, observation });
         end = yield* this.#decideOn(observation);

@@ -11,7 +11,8 @@ describe('a run', () => {
     const unannounced: string[] = [];
     const carryOut = world.carryOut.bind(world);
     world.carryOut = (effect: Effect, call) => {
-      if (!(world.journal.lines.at(-1) ?? '').includes('effect-intended')) unannounced.push(effect.kind);
+      const intentions = world.journal.lines.filter((line) => line.includes('effect-intended'));
+      if (!intentions.some((line) => line.includes(JSON.stringify(effect)))) unannounced.push(effect.kind);
       return carryOut(effect, call);
     };
     await scenario.runOnce(plan);
@@ -68,14 +69,15 @@ describe('a run', () => {
     scenario.world.cloud.stillborn = 1_000;
     const end = await scenario.runOnce(plan);
     expect(end).toMatchObject({ kind: 'halted', halt: { subject: 'kv-1', step: 'launch' } });
-    expect(launchesOf(scenario.world, plan)).toBe(3);
+    // The next node's instances were launched beside them.
+    expect(launchesOf(scenario.world, plan)).toBe(6);
     expect(scenario.world.service.isUp('kv-1')).toBe(true);
   });
 
   test('a resume resets the attempt limit', async () => {
     const scenario = new Scenario({ seed: 2, nodes: 3 });
     const plan = await scenario.mustPlan('upgrade', '2');
-    scenario.world.cloud.stillborn = 3;
+    scenario.world.cloud.stillborn = 6;
     expect(await scenario.runOnce(plan)).toMatchObject({ kind: 'halted', halt: { step: 'launch' } });
     await scenario.ask('resume', 'the host has room again');
     expect(await scenario.runOnce(plan)).toMatchObject({ kind: 'finished' });
@@ -165,7 +167,7 @@ describe('a run', () => {
     const end = await scenario.runOnce(plan, scenario.hands(), (event) => {
       if (event.kind !== 'recorded' || event.entry.fact.kind !== 'effect-done') return;
       const { subject, step } = event.entry.fact;
-      if (subject === 'kv-2' && step === 'launch') asked ??= scenario.ask('abort', 'not today');
+      if (subject === 'kv-1' && step === 'take-down') asked ??= scenario.ask('abort', 'not today');
     });
     await asked;
     expect(end).toEqual({ kind: 'finished', outcome: 'aborted', left: [] });

@@ -114,6 +114,20 @@ export const runRules: readonly Mutation[] = [
     test: [stories, 'boots the next replacement ahead'],
   },
   {
+    rule: 'an unhealthy member gets its instance before a later node',
+    file: 'decide/launch-ahead.ts',
+    find: "place !== 'absent' &&",
+    put: '',
+    test: ['proof/launch-ahead.test.ts', 'an unhealthy member gets its instance'],
+  },
+  {
+    rule: 'a booting instance does not delay the observations of a stopped member',
+    file: 'perform/run.ts',
+    find: 'listQueriedNodes(progress), scope',
+    put: 'undefined, scope',
+    test: ['proof/launch-ahead.test.ts', 'no instance of a later node is queried'],
+  },
+  {
     rule: 'an interrupted run first finishes the node that is down',
     file: 'decide/active.ts',
     find: 'return out.flatMap((move) => whole(situation, move))',

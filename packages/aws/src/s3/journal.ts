@@ -1,5 +1,6 @@
 import type { S3Client } from '@aws-sdk/client-s3';
 import { type Entry, entrySchema, type Journal } from '@moult/rolling-upgrade/internal';
+import { JournalCopy } from './journal-copy.js';
 import { Objects, type ObjectLocation } from './objects.js';
 import { parseRecord } from './stored-record.js';
 
@@ -18,6 +19,9 @@ const readsAtOnce = 8;
  */
 export class S3Journal implements Journal {
   readonly #objects: Objects;
+  readonly #copy: JournalCopy;
+  /** The entries that this instance has read or appended, by their numbers. They keep the keys that only a newer Moult knows. */
+  readonly #seen = new Map<number, unknown>();
   /** All entries below this number are known to exist. */
   #known = 0;
 
@@ -25,6 +29,7 @@ export class S3Journal implements Journal {
 
   constructor(s3: S3Client, place: ObjectLocation, longest: number = longestJournal) {
     this.#objects = new Objects(s3, place);
+    this.#copy = new JournalCopy(s3, place);
     this.#longest = longest;
   }
 
@@ -42,12 +47,13 @@ export class S3Journal implements Journal {
         `The journal is damaged: ${missing} is missing, but ${this.#objects.name(name)} is there.`,
       );
     });
+    const copied = names.length > readsAtOnce ? await this.#copy.read() : [];
+    const readEntry = async (name: string, seq: number): Promise<Entry> =>
+      copied[seq] ?? (await this.#readEntry(name, seq));
     const entries: Entry[] = [];
     for (let first = 0; first < names.length; first += readsAtOnce) {
       const some = names.slice(first, first + readsAtOnce);
-      entries.push(
-        ...(await Promise.all(some.map((name, index) => this.#readEntry(name, from + first + index)))),
-      );
+      entries.push(...(await Promise.all(some.map((name, index) => readEntry(name, from + first + index)))));
     }
     if (from <= this.#known) this.#known = Math.max(this.#known, from + names.length);
     return entries;
@@ -61,16 +67,25 @@ export class S3Journal implements Journal {
     const outcome = await this.#objects.write(nameOf(entry.seq), body, { kind: 'absent' });
     if (outcome === 'failed') return 'taken';
     this.#known = Math.max(this.#known, entry.seq + 1);
+    this.#seen.set(entry.seq, entry);
+    // The run has finished whether or not the copy is written.
+    if (entry.fact.kind === 'finished') await this.#writeCopy().catch(() => undefined);
     return 'appended';
+  }
+
+  async #writeCopy(): Promise<void> {
+    if (this.#seen.size < this.#known) await this.read(0);
+    await this.#copy.write(Array.from({ length: this.#known }, (_, seq) => this.#seen.get(seq)));
   }
 
   async #readEntry(name: string, seq: number): Promise<Entry> {
     const where = this.#objects.name(name);
     const stored = await this.#objects.read(name);
     if (stored === null) throw new Error(`The journal is damaged: ${where} was removed while it was read.`);
-    const entry = parseRecord(where, stored.body, entrySchema).value;
-    if (entry.seq === seq) return entry;
-    throw new Error(`The journal is damaged: ${where} holds entry ${entry.seq}.`);
+    const { json, value: entry } = parseRecord(where, stored.body, entrySchema);
+    if (entry.seq !== seq) throw new Error(`The journal is damaged: ${where} holds entry ${entry.seq}.`);
+    this.#seen.set(seq, json);
+    return entry;
   }
 }
 

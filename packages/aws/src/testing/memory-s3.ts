@@ -99,7 +99,9 @@ export class MemoryS3 {
   }
 
   #folders(prefix: string, delimiter: string): Answer {
-    const inside = [...this.objects.keys()].filter((key) => key.startsWith(prefix));
+    const inside = [...this.objects.keys()].filter(
+      (key) => key.startsWith(prefix) && key.includes(delimiter, prefix.length),
+    );
     const folders = new Set(
       inside.map((key) => `${prefix}${key.slice(prefix.length).split(delimiter)[0] ?? ''}${delimiter}`),
     );

@@ -1,6 +1,9 @@
 import type { S3Client } from '@aws-sdk/client-s3';
 import { entrySchema, type Plan } from '@moult/rolling-upgrade/internal';
-import { listObjects, type ObjectLocation, Objects } from '../s3/objects.js';
+import { nameOf } from '../s3/journal.js';
+import { type ObjectLocation, Objects } from '../s3/objects.js';
+import { readInBatches } from '../s3/read-in-batches.js';
+import { listRuns } from '../s3/runs.js';
 import { parseRecord } from '../s3/stored-record.js';
 
 /** The plan of a run, and when the run began (ms since the epoch). */
@@ -16,13 +19,11 @@ export async function readAcceptedPlans(
   records: ObjectLocation,
 ): Promise<readonly AcceptedPlan[]> {
   const journals = new Objects(s3, { ...records, prefix: `${records.prefix}journal/` });
-  const found: AcceptedPlan[] = [];
-  for (const key of (await listObjects(s3, journals.place)).filter((one) => /\/0+\.json$/.test(one))) {
-    const name = key.slice(journals.place.prefix.length);
+  const found = await readInBatches(await listRuns(s3, journals.place), async (run) => {
+    const name = `${run}/${nameOf(0)}`;
     const stored = await journals.read(name);
     const entry = stored === null ? null : parseRecord(journals.name(name), stored.body, entrySchema).value;
-    const run = key.split('/').at(-2) ?? '';
-    if (entry?.fact.kind === 'plan-accepted') found.push({ run, plan: entry.fact.plan, at: entry.at });
-  }
-  return found.sort((one, other) => one.at - other.at);
+    return entry?.fact.kind === 'plan-accepted' ? [{ run, plan: entry.fact.plan, at: entry.at }] : [];
+  });
+  return found.flat().sort((one, other) => one.at - other.at);
 }

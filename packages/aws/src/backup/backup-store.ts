@@ -5,6 +5,7 @@ import { z } from 'zod';
 import type { Clients } from '../calls/clients.js';
 import { transfer } from '../calls/transfer.js';
 import { listObjects, type ObjectLocation, Objects } from '../s3/objects.js';
+import { readInBatches } from '../s3/read-in-batches.js';
 import { removeObject, removeObjects } from '../s3/remove-objects.js';
 import { parseRecord } from '../s3/stored-record.js';
 import type { ClusterSecrets } from '../ssm/secrets.js';
@@ -144,18 +145,23 @@ export class BackupStore {
     const { place } = this.#objects;
     const keys = await listObjects(this.#s3, place);
     const ids = new Set(keys.map((key) => key.slice(place.prefix.length).split('/')[0] ?? ''));
-    const [complete, incomplete]: [BackupManifest[], string[]] = [[], []];
-    for (const id of [...ids]
+    const newestFirst = [...ids]
       .filter((one) => /^\d{8}-\d{6}$/.test(one))
       .sort()
-      .reverse()) {
-      if (only === 'newest' && complete.length > 0) break;
+      .reverse();
+    const [complete, incomplete]: [BackupManifest[], string[]] = [[], []];
+    const readManifest = async (id: string): Promise<void> => {
       const name = `${id}/manifest.json`;
       const stored = await this.#objects.read(name);
-      if (stored === null) incomplete.unshift(id);
-      else complete.unshift(parseRecord(this.#objects.name(name), stored.body, manifestSchema).value);
-    }
-    return { complete, incomplete };
+      if (stored === null) incomplete.push(id);
+      else complete.push(parseRecord(this.#objects.name(name), stored.body, manifestSchema).value);
+    };
+    if (only === undefined) await readInBatches(newestFirst, readManifest);
+    else for (const id of newestFirst) if (complete.length === 0) await readManifest(id);
+    return {
+      complete: complete.sort((one, other) => one.id.localeCompare(other.id)),
+      incomplete: incomplete.sort(),
+    };
   }
 
   /** Deletes a backup. Without its key, the object versions that the bucket retains are unreadable. */

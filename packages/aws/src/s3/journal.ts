@@ -2,6 +2,7 @@ import type { S3Client } from '@aws-sdk/client-s3';
 import { type Entry, entrySchema, type Journal } from '@moult/rolling-upgrade/internal';
 import { JournalCopy } from './journal-copy.js';
 import { Objects, type ObjectLocation } from './objects.js';
+import { readInBatches, readsAtOnce } from './read-in-batches.js';
 import { parseRecord } from './stored-record.js';
 
 /** Entry numbers are padded to ten digits, so that they sort correctly as text. */
@@ -9,9 +10,6 @@ const digits = 10;
 
 /** The entry limit. A run has a few hundred entries; even one that halted and resumed every minute for two months has fewer than this. */
 const longestJournal = 100_000;
-
-/** The number of parallel reads: enough to read a long journal in seconds, without provoking S3's SlowDown. */
-const readsAtOnce = 8;
 
 /**
  * The journal of one run in S3, as one numbered object per entry. Each is written with `If-None-Match`, so exactly one of two concurrent
@@ -48,13 +46,10 @@ export class S3Journal implements Journal {
       );
     });
     const copied = names.length > readsAtOnce ? await this.#copy.read() : [];
-    const readEntry = async (name: string, seq: number): Promise<Entry> =>
-      copied[seq] ?? (await this.#readEntry(name, seq));
-    const entries: Entry[] = [];
-    for (let first = 0; first < names.length; first += readsAtOnce) {
-      const some = names.slice(first, first + readsAtOnce);
-      entries.push(...(await Promise.all(some.map((name, index) => readEntry(name, from + first + index)))));
-    }
+    const entries = await readInBatches(
+      names,
+      async (name, index) => copied[from + index] ?? (await this.#readEntry(name, from + index)),
+    );
     if (from <= this.#known) this.#known = Math.max(this.#known, from + names.length);
     return entries;
   }
@@ -89,6 +84,7 @@ export class S3Journal implements Journal {
   }
 }
 
-function nameOf(seq: number): string {
+/** The name of an entry's object in the folder of its run. */
+export function nameOf(seq: number): string {
   return `${String(seq).padStart(digits, '0')}.json`;
 }

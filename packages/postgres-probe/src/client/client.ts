@@ -1,6 +1,7 @@
 import type { CallOptions } from '@moult/member-probe';
 import type { ImageRequirement } from '@moult/rolling-upgrade/internal';
 import { type BufferCache, openBufferCache } from './buffer-cache.js';
+import { shortenReplay } from './checkpoint.js';
 import { type MemberSlots, readLogicalSlots } from './logical-slots.js';
 import type { InDatabase } from './databases.js';
 import { readCheckSeconds } from './order-markers.js';
@@ -52,6 +53,8 @@ export interface PostgresClient {
   logicalSlots?(more?: CallOptions): Promise<MemberSlots>;
   /** Tests the files that the data needs from the image. The deadline applies to each database. */
   requirements?(more?: CallOptions): Promise<readonly ImageRequirement[]>;
+  /** Takes a checkpoint on the primary, if a restarted standby would otherwise replay much WAL. */
+  shortenReplay?(more?: CallOptions): Promise<void>;
   /** The member's shared buffers. The deadline applies to each of their functions. */
   cache?(more?: CallOptions): BufferCache;
   /** Reads keys from this member's own copy of the table `moult.keys`. */
@@ -108,6 +111,7 @@ export function postgresClient({
     orderSeconds: (more = {}) => runInSession(database, shared('index check', more), readCheckSeconds),
     logicalSlots: (more = {}) => runInSession(database, shared('logical slots', more), readLogicalSlots),
     requirements: (more = {}) => testRequirements(inDatabase('libraries', more)),
+    shortenReplay: (more = {}) => runInSession(database, about('checkpoint', more), shortenReplay),
     cache: (more = {}) => openBufferCache(inDatabase('cache', more), more.deadlineMs ?? deadlineMs),
     patroni: (more = {}) => readPatroniStatus(api, more),
     members: (more = {}) => readPatroniMembers(api, more),

@@ -9,6 +9,7 @@ export { sourcesEnvironment, toolEnvironment } from './cloud/started-with.js';
 export { imageStore, nodeArgumentsFor, workspace } from './cloud/workspace.js';
 export { openTargets } from './cluster/test-data.js';
 export { watchCluster, type WatchedCluster, watchWithClients } from './cluster/watched-cluster.js';
+export { keepDiscarding } from './load/keep-discarding.js';
 export { startLoad } from './load/paced-load.js';
 export { rehearse } from './rehearse/rehearse.js';
 export { verdictLines } from './rehearse/verdict-lines.js';

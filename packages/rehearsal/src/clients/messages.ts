@@ -42,10 +42,16 @@ export interface ClientsOrder {
   readonly host: HostOrder | null;
 }
 
+/** The instructions for the child process that generates the heavy load. */
+export interface LoadOrder {
+  readonly route: ClusterRoute;
+  readonly cloud: 'aws' | 'local';
+}
+
 /** Messages to the process of the clients, or to that of the heavy load. */
 export type ToClients =
   | { readonly kind: 'begin'; readonly order: ClientsOrder }
-  | { readonly kind: 'begin-load'; readonly route: ClusterRoute }
+  | { readonly kind: 'begin-load'; readonly order: LoadOrder }
   | { readonly kind: 'in-place'; readonly nodes: readonly string[] }
   /** Maps container ids to nodes. */
   | { readonly kind: 'machines'; readonly containers: ReadonlyMap<string, string> }

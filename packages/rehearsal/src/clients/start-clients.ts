@@ -8,7 +8,7 @@ import { nodeArgumentsFor, workspace } from '../cloud/workspace.js';
 import { firstBatchMs } from '../load/paced-load.js';
 import { noLiveStatus, type LiveStatus } from '../watch/live-status.js';
 import { firstWriteMs } from '../workload/script-writer.js';
-import type { ClientsOrder, ClusterRoute, FromClients, ToClients, ClientsResult } from './messages.js';
+import type { ClientsOrder, FromClients, LoadOrder, ToClients, ClientsResult } from './messages.js';
 
 /** Returns the prefix of the keys that the clients write, nested under the rehearsal's key prefix. Pure. */
 export function trafficKeyPrefix(prefix: string): string {
@@ -91,10 +91,10 @@ export async function startClients(
  * of its own, because it would delay the clients or the engine.
  */
 export async function beginLoad(
-  route: ClusterRoute,
+  order: LoadOrder,
   { child, died }: ClientsProcess,
 ): Promise<() => Promise<ObservedLoad>> {
-  tell(child, { kind: 'begin-load', route });
+  tell(child, { kind: 'begin-load', order });
   await Promise.race([hear(child, 'begun', timeoutMs + firstBatchMs), died]);
   return async () => {
     tell(child, { kind: 'stop' });

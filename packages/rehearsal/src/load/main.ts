@@ -1,9 +1,10 @@
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import type { HeavyLoad, ScriptedWorkload, Workload } from '@moult/service';
 import { createScriptRunner } from '../clients/create-script-runner.js';
-import type { ClusterRoute, FromClients, ToClients } from '../clients/messages.js';
+import type { ClusterRoute, FromClients, LoadOrder, ToClients } from '../clients/messages.js';
 import { openRoute } from '../clients/open-route.js';
 import { loadWorkload } from '../service/rehearsals.js';
+import { keepDiscarding } from './keep-discarding.js';
 import { startLoad } from './paced-load.js';
 import { createScriptLoad } from './script-load.js';
 
@@ -11,15 +12,16 @@ import { createScriptLoad } from './script-load.js';
 process.once('disconnect', () => process.exit());
 process.on('message', (message: ToClients) => {
   if (message.kind === 'begin-load')
-    runLoad(message.route).catch((error: unknown) =>
+    runLoad(message.order).catch((error: unknown) =>
       tell({ kind: 'workload-failed', because: `The heavy load failed: ${errorMessage(error)}` }),
     );
 });
 
 /** Runs the heavy load until the parent process sends its next message, which is the stop message. */
-async function runLoad(route: ClusterRoute): Promise<void> {
+async function runLoad({ route, cloud }: LoadOrder): Promise<void> {
   const { service, workload } = await loadWorkload(route);
   await using cluster = openRoute(route, service);
+  using _ = cloud === 'local' ? keepDiscarding(cluster.reach) : null;
   const load = await startLoad(chooseGenerator(workload, route), cluster.reach);
   tell({ kind: 'begun' });
   await new Promise((resolve) => process.once('message', resolve));

@@ -50,7 +50,9 @@ export async function startWatching(
     load?.[Symbol.dispose]();
   };
   using _ = addAbortListener(signal, kill);
-  const loading = load && guardDisk(await beginLoad(route, load), () => readFreeBytes(local), processClock);
+  const cloud = local === null ? 'aws' : 'local';
+  const loading =
+    load && guardDisk(await beginLoad({ route, cloud }, load), () => readFreeBytes(local), processClock);
   const sent = await startClients({ route, ...traffic, host: hostOrder(route, local) }, clients);
   const machines = local === null ? null : followMachines(local, route.description, sent.machines);
   watch.onReplaced = (replaced) => sent.inPlace(nodes.filter((node) => !replaced.has(node)));

@@ -82,6 +82,13 @@ export const busyClusterInvariants: readonly DataInvariant[] = [
     ],
     callSites: [
       {
+        rule: "a rehearsal reads the free space of the local cloud's disk",
+        file: 'packages/rehearsal/src/rehearse/watching.ts',
+        find: '() => readFreeBytes(local)',
+        put: '() => Infinity',
+        test: ['packages/rehearsal/src/rehearse/watching.test.ts', "if the host's disk is full"],
+      },
+      {
         rule: 'the copy of a volume leaves a reserve',
         file: 'packages/local-cloud/src/machines/volume-file.ts',
         find: 'bavail * bsize - blocks * 512 < reserveBytes',

@@ -1,6 +1,5 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { expectReasons } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { z } from 'zod';
@@ -10,17 +9,14 @@ import {
   type Moult,
   moultWith,
   onceUp,
-  request,
   say,
 } from './described/described-cluster.js';
+import { administer, DocumentClient } from './opensearch/document-client.js';
 import { OwnersCluster } from './owners-cluster.js';
-import { type Client, OwnersTraffic } from './owners-traffic.js';
+import { OwnersTraffic } from './owners-traffic.js';
 
 const timeoutMs = 2_400_000;
 const allocation = 'cluster.routing.allocation.enable';
-const found = z.object({
-  hits: z.object({ hits: z.array(z.object({ _id: z.string(), _source: z.object({ value: z.string() }) })) }),
-});
 
 let owner: OwnersCluster;
 let moult: Moult;
@@ -28,45 +24,12 @@ let application: OwnersTraffic;
 let addresses: readonly string[];
 
 /** Sends an administrator's request to the dedicated manager. */
-async function call(method: string, path: string, body?: unknown): Promise<unknown> {
-  const answer = await fetch(`http://${addresses[2] ?? ''}:9200${path}`, {
-    method,
-    headers: { 'content-type': 'application/json' },
-    body: body === undefined ? null : JSON.stringify(body),
-    signal: AbortSignal.timeout(120_000),
-  });
-  if (!answer.ok) throw new Error(`${path}: ${await answer.text()}`);
-  return answer.json();
-}
+const call = (method: string, path: string, body?: unknown) =>
+  administer(addresses[2] ?? '', method, path, body);
 
 const readSettings = () => call('GET', '/_cluster/settings?flat_settings');
 const waitForGreen = () =>
   call('GET', '/_cluster/health?wait_for_status=green&wait_for_nodes=4&timeout=100s');
-
-/** The documents by member. Each member answers from its own shards where it has them, so every copy is read. */
-const copies = new Map<string, ReadonlyMap<string, string>>();
-
-const client: Client = {
-  write: async (address, key) => {
-    await sleep(250);
-    await request(
-      'PUT',
-      `http://${address}:9200/orders/_doc/${key}`,
-      { 'content-type': 'application/json' },
-      { value: btoa(key) },
-    );
-  },
-  read: async (address, key) => {
-    if (!copies.has(address)) {
-      await call('POST', '/orders/_refresh');
-      const { hits } = found.parse(
-        await request('GET', `http://${address}:9200/orders/_search?preference=_local&size=10000`, {}),
-      );
-      copies.set(address, new Map(hits.hits.map(({ _id: id, _source: { value } }) => [id, value])));
-    }
-    return copies.get(address)?.get(key) ?? null;
-  },
-};
 
 function upgradeLine(settings: object = {}): string {
   const all = JSON.stringify({ bakeMs: 10_000, canaryBakeMs: 10_000, ...settings });
@@ -83,7 +46,7 @@ beforeAll(async () => {
   await onceUp('four nodes', waitForGreen, 300_000);
   await call('PUT', '/orders', { settings: { number_of_shards: 3, refresh_interval: -1 } });
   await waitForGreen();
-  application = new OwnersTraffic(client, addresses);
+  application = new OwnersTraffic(new DocumentClient(), addresses);
   await moult('adopt own --tag Role=opensearch --reached-at private --terraform ignores-ami --yes');
 }, timeoutMs);
 

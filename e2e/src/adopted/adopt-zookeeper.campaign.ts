@@ -10,25 +10,10 @@ import {
 } from './described/described-cluster.js';
 import { OwnersCluster } from './owners-cluster.js';
 import { OwnersTraffic } from './owners-traffic.js';
+import { configureEnsemble } from './zookeeper/configure-ensemble.js';
 import { ZnodeClient } from './zookeeper/znode-client.js';
 
 const shortBake = '--settings {"canaryBakeMs":20000}';
-
-/** Configures the nodes after their first boot, so that no image has their `zoo.cfg` or `myid`. */
-async function configure(owner: OwnersCluster, addresses: readonly string[]): Promise<void> {
-  await owner.onNodes(`set -e
-until mountpoint -q /var/lib/zookeeper; do sleep 1; done
-chown zookeeper: /var/lib/zookeeper
-cd /etc/zookeeper/conf
-sed -i 's,^dataDir=.*,dataDir=/var/lib/zookeeper,' zoo.cfg
-id=0
-for address in ${addresses.join(' ')}; do
-  id=$((id + 1))
-  echo "server.$id=$address:2888:3888" >>zoo.cfg
-  if hostname -I | grep -qw $address; then echo $id >myid; fi
-done
-systemctl restart zookeeper`);
-}
 
 /** Expects that every member serves with this release series. */
 async function expectSeries(addresses: readonly string[], series: string): Promise<void> {
@@ -42,7 +27,7 @@ test("Debian's ZooKeeper is adopted before its first write, upgraded from 3.8 to
   await using owner = await OwnersCluster.make('zookeeper', say);
   const addresses = Object.values(await owner.nodes()).map(({ address }) => address);
   const moult = moultWith(owner, {});
-  await configure(owner, addresses);
+  await configureEnsemble(owner, addresses);
   await onceUp('the ensemble', () => expectSeries(addresses, '3.8'));
 
   await owner.onNodes('cd /var/lib/zookeeper/version-2 && [ "$(stat -c %u .)" = 812 ] && ! ls log.*');

@@ -51,6 +51,8 @@ const clients: Readonly<Record<'consul' | 'etcd', Client>> = {
  * acknowledged writes.
  */
 export class OwnersTraffic implements AsyncDisposable {
+  /** When each write was acknowledged (ms since the epoch). */
+  readonly times: number[] = [];
   readonly #client: Client;
   readonly #addresses: readonly string[];
   readonly #acknowledged: string[] = [];
@@ -101,6 +103,7 @@ export class OwnersTraffic implements AsyncDisposable {
       try {
         await this.#client.write(address, key, this.#token);
         this.#acknowledged.push(key);
+        this.times.push(Date.now());
       } catch {
         at += 1;
       }

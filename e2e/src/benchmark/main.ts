@@ -18,6 +18,7 @@ import { replaceRootVolumes } from './replace-root-volumes.js';
 import { type Measurement, type ProcedureName, procedures, table } from './rows.js';
 import { timeCommands } from './time-commands.js';
 import { timeRehearsals } from './time-rehearsal.js';
+import { timeSizes } from './time-sizes.js';
 import { formatTimings, type Timing } from './timing-table.js';
 
 const flags: {
@@ -25,7 +26,7 @@ const flags: {
   readonly rolls: string;
   readonly seed: string;
   readonly only?: string;
-  readonly profile?: 'commands' | 'rehearsal';
+  readonly profile?: 'commands' | 'rehearsal' | 'sizes';
   readonly against?: string;
   readonly killedLeader?: string;
 } = new Command('benchmark')
@@ -51,7 +52,7 @@ const flags: {
       '--profile <work>',
       'instead, split the time of this work into Terraform, moto, Moult, machines and waiting',
     )
-      .choices(['commands', 'rehearsal'])
+      .choices(['commands', 'rehearsal', 'sizes'])
       .conflicts(['only', 'killedLeader', 'latency', 'seed']),
   )
   .addOption(
@@ -78,10 +79,11 @@ try {
 
 async function profileCheckouts(): Promise<void> {
   const checkouts = flags.against === undefined ? [workspace] : [resolve(flags.against), workspace];
+  const rolls = Number(flags.rolls);
   const time = flags.profile === 'commands' ? timeCommands : timeRehearsals;
   const timings: Timing[] = [];
-  for await (const timing of time(checkouts, Number(flags.rolls))) {
-    say(`${timing.checkout}: ${timing.work}: ${secondsText(timing.wallMs)}`);
+  for await (const timing of flags.profile === 'sizes' ? timeSizes(rolls) : time(checkouts, rolls)) {
+    say(`${timing.variant}: ${timing.work}: ${secondsText(timing.wallMs)}`);
     timings.push(timing);
   }
   process.stdout.write(`${formatTimings(timings).join('\n')}\n`);

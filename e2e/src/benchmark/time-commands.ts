@@ -24,7 +24,7 @@ export async function* timeCommands(checkouts: readonly string[], rounds: number
       user.variables = { ...creator.variables, MOULT_HOME: home };
       const time = async (work: string, line: string, exitCode = 0): Promise<Timing> => {
         const { value: _, ...profile } = await profileWork(() => user.moult(line, exitCode));
-        return { work, checkout, ...profile };
+        return { work, variant: checkout, ...profile };
       };
       const forgetPlan = (): Promise<void> => rm(join(home, 'dev/etcd/last-plan.json'));
       yield await time('status', 'status dev');

@@ -27,7 +27,11 @@ async function timeRehearsal(checkout: string): Promise<readonly Timing[]> {
   const nodesMs = Math.max(...spans.map(({ to }) => to)) - Math.min(...spans.map(({ from }) => from));
   const upgradeMs = phases.find(({ part }) => part === 'upgrade')?.ms ?? NaN;
   return [
-    { work: 'rehearsal', checkout, ...profile },
-    { work: 'its upgrade, before the first node and after the last', checkout, wallMs: upgradeMs - nodesMs },
+    { work: 'rehearsal', variant: checkout, ...profile },
+    {
+      work: 'its upgrade, before the first node and after the last',
+      variant: checkout,
+      wallMs: upgradeMs - nodesMs,
+    },
   ];
 }

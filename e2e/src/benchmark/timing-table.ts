@@ -3,24 +3,24 @@ import type { Profile } from './profile-work.js';
 import { median } from './rows.js';
 import { consumers } from './time-shares.js';
 
-/** One measurement in one checkout. A part of a command has only its duration. */
+/** One measurement of one variant, which is a checkout or a size. A part of a command has only its duration. */
 export interface Timing extends Partial<Profile> {
   readonly work: string;
-  readonly checkout: string;
+  readonly variant: string;
   readonly wallMs: number;
 }
 
 const shareNames = [...consumers, 'waiting'] as const;
 
-/** A Markdown table of the medians. The ratio compares each checkout's time with that of the first one. Pure. */
+/** A Markdown table of the medians. The ratio compares each variant's time with that of the first one. Pure. */
 export function formatTimings(timings: readonly Timing[]): readonly string[] {
-  const head = ['work', 'checkout', 'time', 'ratio', ...shareNames, 'peak memory'];
-  const checkouts = [...new Set(timings.map(({ checkout }) => checkout))];
+  const head = ['work', 'variant', 'time', 'ratio', ...shareNames, 'peak memory'];
+  const variants = [...new Set(timings.map(({ variant }) => variant))];
   const rows = [...new Set(timings.map(({ work }) => work))].flatMap((work) => {
-    const select = (checkout: string | undefined): readonly Timing[] =>
-      timings.filter((one) => one.work === work && one.checkout === checkout);
-    const baselineMs = median(select(checkouts[0]).map(({ wallMs }) => wallMs));
-    return checkouts.map((checkout) => [work, checkout, ...formatMedians(select(checkout), baselineMs)]);
+    const select = (variant: string | undefined): readonly Timing[] =>
+      timings.filter((one) => one.work === work && one.variant === variant);
+    const baselineMs = median(select(variants[0]).map(({ wallMs }) => wallMs));
+    return variants.map((variant) => [work, variant, ...formatMedians(select(variant), baselineMs)]);
   });
   return [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`);
 }

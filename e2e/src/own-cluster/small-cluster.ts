@@ -13,6 +13,15 @@ export const packagedVersions: Readonly<Record<string, string>> = {
   postgres: '17.12',
 };
 
+/** The service of a small cluster, and what differs from the defaults. */
+export interface SmallService {
+  readonly name: string;
+  readonly version?: string;
+  readonly settings?: object | undefined;
+  readonly image?: object;
+  readonly volumeGiB?: number;
+}
+
 /** The environment variables that point Moult to the Terraform binary and configuration that the bootstrap script found. */
 export function terraformVariables(): Record<string, string> {
   const found = Object.entries(process.env).filter(([name]) => /^MOULT_(TERRAFORM|TF_)/.test(name));
@@ -23,10 +32,10 @@ export function terraformVariables(): Record<string, string> {
 export async function createSmallCluster(
   team: TeamFolder,
   lab: Laboratory,
-  name: string,
+  service: SmallService | string,
   others: readonly string[] = [],
 ): Promise<void> {
-  await defineSmallCluster(team, lab, name, others);
+  await defineSmallCluster(team, lab, service, others);
   await team.moult('apply dev --yes');
 }
 
@@ -34,17 +43,11 @@ export async function createSmallCluster(
 export async function defineSmallCluster(
   team: TeamFolder,
   lab: Laboratory,
-  service:
-    | string
-    | {
-        readonly name: string;
-        readonly version?: string;
-        readonly settings?: object;
-        readonly image?: object;
-      },
+  service: SmallService | string,
   others: readonly string[] = [],
 ): Promise<void> {
-  const { name, image, ...rest } = typeof service === 'string' ? { name: service } : service;
+  const { name, image, volumeGiB, ...rest }: SmallService =
+    typeof service === 'string' ? { name: service } : service;
   team.variables = { ...lab.env('dev'), ...terraformVariables(), MOULT_HOME: '' };
   const environments: Record<string, object> = {};
   for (const environment of ['dev', ...others])
@@ -58,7 +61,7 @@ export async function defineSmallCluster(
     service: { name, version: packagedVersions[name], ...rest },
     image,
     ...(isCassandra && { image: { files: [{ from: 'jvm.options', to: '/etc/cassandra/jvm.options' }] } }),
-    volume: { sizeGiB: name === 'postgres' ? 2 : 1 },
+    volume: { sizeGiB: volumeGiB ?? (name === 'postgres' ? 2 : 1) },
     rollout: { bakeMs, canaryBakeMs: bakeMs, pollMs: isCassandra ? 1_000 : 500 },
     environments,
   };

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { imageStore, Laboratory } from '@moult/laboratory';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { sizeForHeavyLoad, startHeavyLoad } from '../test-support/heavy-load.js';
 import { AdvisedCluster } from './advised-cluster.js';
 import { loadService } from './load-service.js';
 import { createSmallCluster } from './small-cluster.js';
@@ -71,6 +72,7 @@ describe.each([
   { name: 'postgres', hasFence: true, failsOver: true },
   { name: 'mongodb', hasFence: true, failsOver: true },
   { name: 'etcd', hasFence: false, failsOver: true },
+  { name: 'cassandra', hasFence: false, failsOver: true },
   { name: 'consul', hasFence: false, failsOver: false },
 ])('$name', { timeout }, ({ name, hasFence, failsOver }) => {
   let cluster: AdvisedCluster;
@@ -82,8 +84,16 @@ describe.each([
     cleanUp.push(team);
     const lab = await Laboratory.open(service, 3, [], { imageStore });
     cleanUp.push(lab);
-    await createSmallCluster(team, lab, name);
+    await createSmallCluster(team, lab, hasFence ? await sizeForHeavyLoad(lab) : name);
     cluster = new AdvisedCluster(service, lab, team);
+  }, timeout);
+  // The fence is judged under heavy load. The other services are only measured.
+  beforeEach(async () => {
+    const load = hasFence ? await startHeavyLoad(cluster.lab) : null;
+    return async () => {
+      report(cluster, `load: ${JSON.stringify(load?.stop())}`);
+      await load?.[Symbol.asyncDispose]();
+    };
   }, timeout);
   afterAll(async () => {
     for (const one of cleanUp.toReversed()) await one[Symbol.asyncDispose]();

@@ -2,17 +2,25 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { clusterValues } from '@moult/operator/internal';
 import { type ClusterConnection, requireCapability, type ServiceDefinition } from '@moult/service';
 
+/** The longest time (s) between `from` and `to` without one of these ascending times (ms). Pure. */
+export function findLongestPause(acknowledged: readonly number[], from: number, to: number): number {
+  const times = [from, ...acknowledged.filter((at) => at > from && at < to), to];
+  return Math.max(...times.map((at, index) => at - (times[index - 1] ?? at))) / 1_000;
+}
+
 /** Writes keys through every member at once, so that a member that hangs delays no other, and records when they were acknowledged. */
 export class TimedWriter implements AsyncDisposable {
   readonly #service: ServiceDefinition;
   readonly #connection: ClusterConnection;
+  readonly #everyMs: number;
   readonly #stopping = new AbortController();
   readonly #acknowledged = new Map<string, number>();
   readonly #loops: Promise<unknown>;
 
-  constructor(service: ServiceDefinition, connection: ClusterConnection) {
+  constructor(service: ServiceDefinition, connection: ClusterConnection, everyMs = 500) {
     this.#service = service;
     this.#connection = connection;
+    this.#everyMs = everyMs;
     this.#loops = Promise.all(connection.nodes.map((node) => this.#writeThrough(node)));
   }
 
@@ -23,8 +31,7 @@ export class TimedWriter implements AsyncDisposable {
 
   /** The longest time (s) without an acknowledged write, from `since` (ms since the epoch) until now. */
   findLongestPause(since: number): number {
-    const times = [since, ...[...this.#acknowledged.values()].filter((at) => at > since), Date.now()];
-    return Math.max(...times.map((at, index) => at - (times[index - 1] ?? at))) / 1_000;
+    return findLongestPause([...this.#acknowledged.values()], since, Date.now());
   }
 
   /** Returns `KEY on NODE` for each acknowledged write that a member lacks. */
@@ -49,6 +56,6 @@ export class TimedWriter implements AsyncDisposable {
       await member.write(key, 'kept');
       this.#acknowledged.set(key, Date.now());
     };
-    while (!this.#stopping.signal.aborted) await Promise.allSettled([write(), sleep(500)]);
+    while (!this.#stopping.signal.aborted) await Promise.allSettled([write(), sleep(this.#everyMs)]);
   }
 }

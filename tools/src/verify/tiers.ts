@@ -78,7 +78,6 @@ export const soakParts: Parts = {
   'defined-faults': [
     'e2e/src/own-cluster/apply-kills.',
     'e2e/src/own-cluster/distance.',
-    'e2e/src/own-cluster/heavy-load.',
     'e2e/src/own-cluster/late-metadata.',
     'e2e/src/own-cluster/rehearsal.',
     'e2e/src/own-cluster/survivors.',

@@ -5,6 +5,7 @@ interface More {
   readonly deadlinesMs?: Readonly<Record<string, number>>;
   readonly bakeMs?: number;
   readonly canaryBakeMs?: number;
+  readonly launchAhead?: 'none';
 }
 
 /** The engine settings for commands in tests, as a value for `MOULT_SETTINGS`. `more` overrides deadlines and bake times (ms). */

@@ -18,7 +18,10 @@ const { v1, v2 } = scripts.consul;
 
 /** Engine settings with short deadlines for the steps that these tests make fail. */
 const env = {
-  MOULT_SETTINGS: settingsWith({ deadlinesMs: { 'test-replacement': 20_000, 'snapshot-volume': 8_000 } }),
+  MOULT_SETTINGS: settingsWith({
+    launchAhead: 'none',
+    deadlinesMs: { 'test-replacement': 20_000, 'snapshot-volume': 8_000 },
+  }),
 };
 
 /** Deadline for the broken service to become healthy (ms), instead of the default of 15 minutes. */
@@ -132,7 +135,7 @@ test('a new instance whose service never responds halts the run, and the printed
   // Simulates an operator who uses Nx in a checkout, so that the hints are Nx commands too.
   const flags = {
     MOULT_NX: 'yes',
-    MOULT_SETTINGS: settingsWith({ deadlinesMs: { prove: unhealthyDeadlineMs } }),
+    MOULT_SETTINGS: settingsWith({ launchAhead: 'none', deadlinesMs: { prove: unhealthyDeadlineMs } }),
   };
   const halted = await lab.type([v2, 'upgrade'], { env: flags, onLine: spoilt.onLine });
   await spoilt.done();

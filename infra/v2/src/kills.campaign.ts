@@ -1,6 +1,13 @@
 import type { S3Journal } from '@moult/aws';
 import { consulService } from '@moult/cli';
-import { expectReasons, killsAround, Laboratory, type Moment, scripts } from '@moult/laboratory';
+import {
+  expectReasons,
+  killsAround,
+  Laboratory,
+  type Moment,
+  scripts,
+  settingsWith,
+} from '@moult/laboratory';
 import { clusterValues } from '@moult/operator/internal';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { runOn } from './testing/shells.js';
@@ -145,6 +152,7 @@ test('an instance that does not mount and start by itself is told to, even if th
   };
   for (const moment of ['mount-volume', 'start-service'].flatMap((step) => killsAround(step))) {
     const end = await lab.type(command, {
+      env: { MOULT_SETTINGS: settingsWith({ launchAhead: 'none' }) },
       endsAt: moment,
       onLine: (line) => {
         if (/test-replacement .*✓/.test(line)) idle ??= stopWaiting();

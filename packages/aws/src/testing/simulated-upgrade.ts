@@ -61,7 +61,7 @@ export async function simulateUpgrade(nodes: number, watcher: Watcher): Promise<
   const clients = { ec2, ec2Reads: ec2, s3: tally.count(store.client(1, around)) };
   const ended = await planAndRun(scenario, { site, ...clients }, { ...watcher, calls: () => tally.sum });
   watcher.forgotten();
-  const entries = [...store.objects].filter(([key]) => key.startsWith('journal/'));
+  const entries = [...store.objects].filter(([key]) => key.startsWith('journal/run-1/'));
   const journalBytes = entries.reduce((sum, [, { body }]) => sum + Buffer.byteLength(body), 0);
   return { calls: tally.calls, readBytes: tally.readBytes, journalBytes, ended };
 }

@@ -6,7 +6,7 @@ import type { Plan } from '@moult/rolling-upgrade/internal';
  */
 const machineMs = { swap: 15_000, replace: 45_000, 'replace-root-volume': 45_000 } as const;
 
-/** The boot time of the first new instance (ms). Later instances add no time, because they boot during the previous node's bake time. */
+/** The boot time of the first new instance (ms). Later instances add no time, because they boot while the previous node is replaced. */
 const firstBootMs = 25_000;
 
 /** The expected duration of a rollout without failures, in milliseconds. Pure. */

@@ -10,7 +10,7 @@ import { isCreationAbandoned } from './abort-wait.js';
 import { halfConverted, nodeWithoutMachine } from './data-site.js';
 import { isWithdrawn } from './membership.js';
 import { isSafePoint } from './safe-point.js';
-import { mayLaunchAhead } from './launch-ahead.js';
+import { hasTriedLaunch, mayLaunchAhead } from './launch-ahead.js';
 import {
   moveOf,
   movesOf,
@@ -128,8 +128,11 @@ function nextWave(situation: Situation, left: readonly Move[]): readonly Active[
   const later = left.filter((move) => !wave.includes(move));
   const next = mayLaunchAhead(situation, wave) ? nextMove(situation, later) : undefined;
   const ahead = next === undefined ? [] : waveOf(left, next);
-  // The launches come first, because the current wave may not wait again before it stops its members.
-  return [...ahead.flatMap((move) => until(situation, move, aheadUntil)), ...now];
+  const boot = (move: Move): readonly Active[] => until(situation, move, aheadUntil);
+  // A first attempt comes first, because the current wave may not wait again before it stops its members. A refused launch, such as one
+  // beyond a quota, is repeated only while the current wave waits.
+  const untried = ahead.filter(({ node }) => !hasTriedLaunch(situation.progress, node));
+  return [...untried.flatMap(boot), ...now, ...ahead.filter((move) => !untried.includes(move)).flatMap(boot)];
 }
 
 /**

@@ -44,12 +44,21 @@ export function isOverdue(
   const { settings } = plan;
   const deadlineMs = deadlineOf({ plan, progress }, step) + callTimeoutMs(plan, state);
   const movedAt = Math.max(progress.resumedAt ?? 0, downloadingSteps.has(step) ? downloadedAt : 0);
-  const since = Math.max(state.at, calledAt(state, progress), movedAt);
+  const since = Math.max(state.at, calledAt(state, progress), movedAt, findTurnStart(progress, step));
   const waitedMs = observation.at - Math.max(since, Math.min(work?.advancedAt ?? 0, since + maxExtensionMs));
   // The bake time restarts when a run is resumed, so the health check step (`prove`) needs that much longer.
   const neededMs = graceMs + (step === 'prove' ? settings.canaryBakeMs : 0);
   const leastMs = drivenSteps.has(step) ? deadlineMs : Math.min(deadlineMs, neededMs);
   return waitedMs > deadlineMs && observation.at - progress.attachedAt > leastMs;
+}
+
+/**
+ * An instance that is launched ahead may have to wait until an old one frees the quota. So the deadlines of its steps run from the last
+ * retirement at the earliest. 0 for other steps.
+ */
+function findTurnStart({ subjects }: Progress, step: StepName): number {
+  if (step !== 'launch' && step !== 'test-replacement') return 0;
+  return Math.max(0, ...Object.values(subjects).map(({ steps }) => steps['retire-old']?.at ?? 0));
 }
 
 /** The own timeout of the service's call that the step is sending; 0 if it sends none. */

@@ -1,7 +1,7 @@
 import { decide } from '../decide/decide.js';
 import type { Decision, Wait, Watch } from '../decide/decision.js';
-import { listQueriedNodes } from '../decide/launch-ahead.js';
 import { pauseMs } from '../decide/pause.js';
+import { listQueriedNodes } from '../decide/queried-nodes.js';
 import { applyMemberMs } from '../decide/raise-member-timeout.js';
 import { rootsInProgress } from '../decide/root-site.js';
 import { keyOf, nodesOut, chooseScope, type Situation } from '../decide/site.js';

@@ -60,3 +60,29 @@ test('while a member is stopped, no instance of a later node is queried', async 
   });
   expect([...queried]).toEqual(['kv-1']);
 });
+
+/** Upgrades a cluster in an account that has room for one extra instance. Returns how long that took (ms). */
+async function upgradeWithinQuota(canaryBakeMs: number): Promise<number> {
+  const scenario = new Scenario({ seed: 2, nodes: 3, settings: { canaryBakeMs, pollMs: 1_000 } });
+  const plan = await scenario.mustPlan('upgrade', '2');
+  const { world } = scenario;
+  const carryOut = world.carryOut.bind(world);
+  let extra = 0;
+  world.carryOut = (effect, call) => {
+    if (effect.kind === 'launch' && extra > 0) return { kind: 'again', because: 'VcpuLimitExceeded' };
+    if (effect.kind === 'launch') extra += 1;
+    if (effect.kind === 'terminate') extra -= 1;
+    return carryOut(effect, call);
+  };
+  const from = world.time.now;
+  expect(await scenario.runOnce(plan)).toMatchObject({ kind: 'finished', outcome: 'done' });
+  return world.time.now - from;
+}
+
+test('a refused launch does not hold up the current node', async () => {
+  expect(await upgradeWithinQuota(10_000)).toBeLessThan(120_000);
+});
+
+test('a launch that was refused for longer than its deadline is repeated at its own turn', async () => {
+  expect(await upgradeWithinQuota(700_000)).toBeGreaterThan(700_000);
+});

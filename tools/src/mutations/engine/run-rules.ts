@@ -121,6 +121,13 @@ export const runRules: readonly Mutation[] = [
     test: ['proof/launch-ahead.test.ts', 'an unhealthy member gets its instance'],
   },
   {
+    rule: 'a refused launch for a later node yields to the current node',
+    file: 'decide/active.ts',
+    find: '!hasTriedLaunch(situation.progress, node)',
+    put: 'true',
+    test: ['proof/launch-ahead.test.ts', 'does not hold up the current node'],
+  },
+  {
     rule: 'a booting instance does not delay the observations of a stopped member',
     file: 'perform/run.ts',
     find: 'listQueriedNodes(progress), scope',

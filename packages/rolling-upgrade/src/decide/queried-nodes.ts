@@ -1,0 +1,36 @@
+import { type Progress, subjectOf } from '../journal/progress.js';
+import type { Move, Plan } from '../plan/plan.js';
+import { hasLeader } from '../plan/traits.js';
+import { isBaking, launchesAhead } from './launch-ahead.js';
+import { nodesInHand } from './site.js';
+
+/** The nodes whose instances an observation queries: those in progress, with two exceptions. */
+export function listQueriedNodes(progress: Progress): ReadonlySet<string> {
+  const { plan, phase } = progress;
+  const begun = nodesInHand(progress);
+  if (plan === null || plan.forms === 'yes' || phase.kind !== 'running') return begun;
+  if (isAboutToStop(plan, progress)) return new Set(plan.nodes.map(({ name }) => name));
+  return begun.difference(new Set(listBootingAhead(plan, progress)));
+}
+
+/**
+ * Safety rule: before a member stops, every instance is asked whether its volume has stalled, because its member may still answer from
+ * memory. Adopted clusters report no stalls, and those without a leader can be too large for it.
+ */
+function isAboutToStop({ moves, service, strategy }: Plan, progress: Progress): boolean {
+  if (!hasLeader(service) || strategy === 'replace-root-volume') return false;
+  return moves.some(({ node }) => {
+    const { stage, steps } = subjectOf(progress, node);
+    return stage === 'before' && steps['save-snapshot'] !== undefined;
+  });
+}
+
+/** While a member is stopped, a booting instance of a later wave would delay each observation by the timeout of its connection. */
+function listBootingAhead(plan: Plan, progress: Progress): readonly string[] {
+  const stageOf = ({ node }: Move): string => subjectOf(progress, node).stage;
+  const stopped = plan.moves.find((move) => stageOf(move) === 'out' && !isBaking(progress, move.node));
+  if (stopped === undefined || !launchesAhead(plan)) return [];
+  const isLater = (move: Move): boolean =>
+    stageOf(move) === 'before' && (move.wave === undefined || move.wave !== stopped.wave);
+  return plan.moves.filter(isLater).map(({ node }) => node);
+}

@@ -94,7 +94,7 @@ describe('a change', () => {
     expect(await driver.saveSnapshot('plan', 'pg-1', call)).toMatchObject({ kind });
   });
 
-  it('follows a checkpoint, whose failure does not prevent it', async () => {
+  it('follows one attempt at a checkpoint, whose failure does not prevent it', async () => {
     const before: number[] = [];
     const shortenReplay = () => {
       before.push(cluster.changes.length);
@@ -103,6 +103,8 @@ describe('a change', () => {
     const cluster = fakeCluster({ client: () => ({ shortenReplay }) });
     expect(await cluster.driver.saveSnapshot('plan', 'pg-1', call)).toMatchObject({ kind: 'done' });
     expect(before).toEqual([cluster.changes.length - 1]);
+    await cluster.driver.saveSnapshot('plan', 'pg-1', call);
+    expect(before).toHaveLength(1);
   });
 
   it('whose response is lost reports that it may have been applied', async () => {

@@ -18,12 +18,13 @@ const rounds = 1;
 /** The deadline for work that loads libraries in one database (ms). A new root volume fetches each block from S3 at its first read. */
 const databaseMs = 60_000;
 
-/** How long a run waits for a checkpoint (ms). The sentinel must still fit into the same call. */
+/** How long a run waits for a checkpoint (ms). If the sentinel then does not fit into the same call, the next call writes it. */
 const checkpointMs = 12_000;
 
 /** The driver of PostgreSQL with Patroni. It never removes a member and never forces a promotion. */
 export function postgresDriver(options: PostgresDriverOptions): ServiceDriver {
   const context = contextOf(options, rounds);
+  const checkpointed = new Set<string>();
   const driver = driverFrom(context, {
     observer: postgresObserver(context),
     leadership: createLeadership(options),
@@ -34,8 +35,11 @@ export function postgresDriver(options: PostgresDriverOptions): ServiceDriver {
         await storeStartTimeout(client, limits);
         await client.prepareOrderChecks?.({ ...limits, deadlineMs: databaseMs });
       }
-      // A standby that has the sentinel has this checkpoint too. It only saves time, so its failure stops no run.
-      await client.shortenReplay?.({ ...limits, deadlineMs: checkpointMs }).catch(() => undefined);
+      // A standby that has the sentinel has this checkpoint too. It only saves time, so it is tried once, and its failure stops no run.
+      if (!checkpointed.has(key)) {
+        checkpointed.add(key);
+        await client.shortenReplay?.({ ...limits, deadlineMs: checkpointMs }).catch(() => undefined);
+      }
       const row = await client.writeKeyOnce({ key, value }, limits);
       if (row === null) return { kind: 'again', because: `another client keeps deleting ${key}` };
       return row.value === value ? row.position : { kind: 'refused', because: `${key} holds another value` };

@@ -115,6 +115,18 @@ describe.each([
       expect(logs).not.toContain('fence: fenced');
     });
 
+  if (name === 'postgres')
+    test("with a synchronous standby's volume frozen, writes resume within 90 s", async () => {
+      const [, standby = ''] = await cluster.listNodes();
+      await writeDuring(cluster, async (writer) => {
+        const frozenAt = Date.now();
+        await freezeDuring(cluster, [standby], 100, () => Promise.resolve());
+        const pause = writer.findLongestPause(frozenAt);
+        report(cluster, `a stalled standby paused writes for ${String(pause)} s`);
+        expect(pause).toBeLessThan(90);
+      });
+    });
+
   const outcome = failsOver ? 'writes resume within 90 s' : 'writes wait for the thaw';
   test(`with the leader's volume frozen, ${outcome}, and the member returns`, async () => {
     const [leader = ''] = await cluster.listNodes();

@@ -24,3 +24,18 @@ test.each([
 ])('the decision for a leader with the peers %j is: %s', (peers, decision) => {
   expect(runFenceCode(code, peers)).toBe(decision);
 });
+
+/** The source port is left to the kernel, because only root may use the real one. */
+const probe = `
+import os, socket
+peer = socket.socket()
+peer.bind(('127.0.0.1', 0))
+if given == 'accepts':
+    peer.listen()
+os.environ['FENCE_PEER_PORT'] = str(peer.getsockname()[1])
+stalled_leader.SIGNAL_PORT = 0
+print(stalled_leader.has_working_volume('127.0.0.1'))`;
+
+test('only a peer that refuses the probe signals a working volume', () => {
+  expect([runFenceCode(probe, 'refuses'), runFenceCode(probe, 'accepts')]).toEqual(['True', 'False']);
+});

@@ -36,8 +36,17 @@ test.each<[string, object, string]>([
   ['a hanging Patroni without the lock', { [own]: null, ...setLock('pg-2') }, 'follower'],
   ['a peer whose etcd is down', { 'pg-3:2379/v3/kv/range': null }, 'blocked pg-3 does not answer'],
   ['a stopped standby', { 'pg-3:8008/patroni': { ...standby, state: 'stopped' } }, 'blocked pg-3 cannot'],
+  [
+    'a standby that cannot stream',
+    { 'pg-3:8008/patroni': { ...standby, sync_standby: false } },
+    'blocked pg-3 cannot',
+  ],
   ['a paused cluster', setStandbys({ pause: true }), 'blocked pg-2 has Patroni paused'],
-  ['asynchronous standbys', setStandbys({ sync_standby: false }), 'blocked no other member may lead'],
+  [
+    'asynchronous standbys',
+    setStandbys({ sync_standby: false, replication_state: 'streaming' }),
+    'blocked no other member may lead',
+  ],
   ['standbys with nofailover', setStandbys({ tags: { nofailover: true } }), 'blocked no other member'],
 ])('the decision for %s', (_, changes, decision) => {
   const responses = {

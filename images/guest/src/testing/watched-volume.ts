@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 
-/** What happens on the machine, as shell commands by the second at which they run. Only even seconds exist. */
+/** The machine's events, as shell commands by the second at which they run. Only even seconds exist. */
 type Events = Readonly<Record<number, string>>;
 
 /**
@@ -37,7 +37,7 @@ systemctl() { note "$1"; }
 timeout() { . ./hook; }
 nft() {
   case $(cat) in
-  *@working*) note signal ;;
+  *'1022 timeout '[1-9]s*@working*) note signal ;;
   *reject*) note block ;;
   *) note unblock ;;
   esac

@@ -32,7 +32,7 @@ export async function listInstanceFindings(
   return InstanceStatuses.flatMap(judgeInstance);
 }
 
-/** The failed status checks and the current events of volumes. https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_DescribeVolumeStatus.html */
+/** The failed status checks and the current and scheduled events of volumes. https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_DescribeVolumeStatus.html */
 export async function listVolumeFindings(
   ec2: EC2Client,
   ids: readonly string[],
@@ -79,8 +79,8 @@ function judgeVolume({
   const failed = ['impaired', 'warning'].includes(Status)
     ? [`has the status ${Status} (${details.join(', ')})`]
     : [];
-  const events = Events.filter(({ NotAfter }) => NotAfter === undefined).map(
-    ({ EventType = 'unknown' }) => `has the event ${EventType}`,
-  );
+  const events = Events.filter(
+    ({ NotAfter }) => NotAfter === undefined || NotAfter.getTime() > Date.now(),
+  ).map(({ EventType = 'unknown' }) => `has the event ${EventType}`);
   return [...failed, ...events].map((says) => ({ resource, cause: 'volume', says }));
 }

@@ -1,11 +1,11 @@
 import { gather } from '@moult/rolling-upgrade';
-import type {
-  ObservationPorts,
-  Observation,
-  Release,
-  ObservedService,
+import {
+  listStalledNodes,
+  type ObservationPorts,
+  type Observation,
+  type Release,
+  type ObservedService,
 } from '@moult/rolling-upgrade/internal';
-import { listStalledNodes, markStalledMembers } from './diagnosis/stalled-volumes.js';
 
 /**
  * How often a cluster is observed before a member counts as unhealthy. On a busy host, an SSH login can outlast one observation and a
@@ -63,7 +63,7 @@ export async function observeUntilHealthy(
   for (let observationCount = 1; ; observationCount += 1) {
     const extraMs = Math.min((observationCount - 1) * extraStepMs, maxExtraMs);
     const observe = (): Promise<Observation> => gather(ports, release);
-    const seen = markStalledMembers(await (ports.deadlines?.extend(extraMs, observe) ?? observe()));
+    const seen = await (ports.deadlines?.extend(extraMs, observe) ?? observe());
     const before = failures;
     // EC2 may still list an instance that a run has just terminated. Only a caller that waits longer than usual expects one per node.
     const unsettled = [

@@ -1,5 +1,6 @@
 import type { ObservedMember, Observation, ObservedService } from '../model/observation.js';
 import type { ObservationFocus } from '../model/service-call.js';
+import { markStalledMembers } from '../model/stalled-volumes.js';
 import type { Plan } from '../plan/plan.js';
 import type { ServiceDriver } from './service-driver.js';
 import type { RootsQuery } from '../model/roots.js';
@@ -25,7 +26,7 @@ interface CloudQuery extends Omit<RootsQuery, 'instances'> {
 
 /**
  * Observes the cloud, the instances and the service once. Only the instances of the nodes in `inHand` are queried directly (default: all).
- * The timestamp is taken before the first query, so no data is older than it says. Nothing is filtered or evaluated.
+ * The timestamp is taken before the first query, so no data is older than it says. A member whose instance reports a stalled volume is unhealthy.
  */
 export async function gather(
   ports: ObservationPorts,
@@ -40,14 +41,14 @@ export async function gather(
     ports.driver.look(names, asked.focus).then(shareLists),
   ]);
   const roundTripMs = ports.eyes.roundTripMs?.() ?? 0;
-  return {
+  return markStalledMembers({
     at,
     cloud,
     guests,
     service: ports.addProblems?.(service) ?? service,
     ...(asked.nodes === undefined ? {} : { shown: asked.nodes }),
     ...(roundTripMs === 0 ? {} : { roundTripMs }),
-  };
+  });
 }
 
 /** Deduplicates equal member lists. Most members report the same one, and comparing them all would be quadratic in the cluster size. */

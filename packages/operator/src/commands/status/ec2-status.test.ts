@@ -34,6 +34,10 @@ test('failed checks and scheduled events name their node, and a bad host its rem
       VolumeStatus: { Status: 'impaired', Details: [{ Name: 'io-enabled', Status: 'failed' }] },
       Events: [{ EventType: 'potential-data-inconsistency' }],
     },
+    {
+      VolumeId: 'vol-2',
+      Events: [{ EventType: 'io-performance:degraded', NotAfter: new Date('2100-01-01') }],
+    },
   ];
   expect(
     await read({
@@ -45,6 +49,7 @@ test('failed checks and scheduled events name their node, and a bad host its rem
     'kv-2: EC2 reports that i-2 is scheduled for instance-retirement from 2030-01-31T14:00:00.000Z. To move the node to a new instance: npx infra-v2 replace kv-2',
     'kv-1: EC2 reports that vol-1 has the status impaired (io-enabled: failed).',
     'kv-1: EC2 reports that vol-1 has the event potential-data-inconsistency.',
+    'kv-2: EC2 reports that vol-2 has the event io-performance:degraded.',
   ]);
 });
 

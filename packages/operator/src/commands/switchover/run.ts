@@ -1,4 +1,5 @@
 import { gather } from '@moult/rolling-upgrade';
+import { listStalledNodes, type StalledNode } from '@moult/rolling-upgrade/internal';
 import { observeAdopted } from '../../adopted/adopted-target.js';
 import { loadRecordedService } from '../../adopted/cluster/services.js';
 import { readManagedAdopted } from '../../adopted/managed-adopted.js';
@@ -7,7 +8,6 @@ import { nodesOf } from '../../provisioned/engine/release-of.js';
 import { openObservedCluster } from '../../provisioned/rollout/open-run.js';
 import { openSsh } from '../../provisioned/rollout/open-ssh.js';
 import { requireLogins, restartUses } from '../../provisioned/rollout/rejected-logins.js';
-import { listStalledNodes } from '../../rollout/diagnosis/stalled-volumes.js';
 import { emptyObservation } from '../../rollout/members.js';
 import { observeUntilHealthy } from '../../rollout/observe-until-healthy.js';
 import { leaveStalledLeader } from '../../rollout/switchover/leave-stalled-leader.js';
@@ -41,8 +41,10 @@ export async function runProvisioned(
   };
   // The instances are asked before the members, because a query of a stalled member takes until its deadline.
   const driver = { look: () => Promise.resolve(emptyObservation) };
-  const stalled = listStalledNodes(await gather({ ...ports, driver }, target));
-  if (stalled.length > 0) return await leaveStalledLeader(switching, stalled, node);
+  const readStalls = async (): Promise<readonly StalledNode[]> =>
+    listStalledNodes(await gather({ ...ports, driver }, target));
+  const failover = await leaveStalledLeader(switching, readStalls, node);
+  if (failover !== null) return failover;
   // The former leader may restart, and must then log in to the new one.
   await requireLogins(session, stack, restartUses);
   return await switchOver(switching, { node, confirm });

@@ -1,6 +1,5 @@
-import type { MemberProblem } from '@moult/rolling-upgrade/internal';
+import { describeStall, type MemberProblem } from '@moult/rolling-upgrade/internal';
 import { type LogSignature, redactLog, type UnitDiagnostics } from '@moult/service';
-import { describeStall } from './stalled-volumes.js';
 import { longestStartSeconds, type UnitEvidence } from './unit-evidence.js';
 
 /** Errors of the operating system. Safety rule: they precede a service's own signatures, because services also report them as corruption. */

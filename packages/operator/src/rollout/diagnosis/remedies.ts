@@ -83,7 +83,7 @@ function describeInspection(kind: MemberProblem['kind'], replace: string): strin
   if (kind === 'access-denied')
     return 'It may lack the latest change of the login. Read its log. A new machine would not help.';
   if (kind === 'volume-stalled')
-    return `The member returns by itself when its volume does, so check the volume's status in EC2. If you cannot wait, stop its instance, which also ends its leadership, and run: ${replace}`;
+    return `The member returns by itself when its volume does, so check the volume's status in EC2. If you cannot wait, stop its instance, which also ends any leadership that it has, and run: ${replace}`;
   if (kind === 'blocked') return 'Remove what blocks it. A new machine would not help.';
   return `The cause is unknown, so read its log. Only if that shows a fault of this machine, run: ${replace}`;
 }

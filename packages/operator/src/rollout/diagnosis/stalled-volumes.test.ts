@@ -63,6 +63,22 @@ describe('switchover', () => {
     expect(result).toEqual(expected === 0 ? { previousLeader: leader, leader: follower } : undefined);
   });
 
+  test.each<[string, VolumeStall | undefined, string]>([
+    ['ends', undefined, 'switching over from'],
+    [
+      'can no longer be fenced',
+      { seconds: 20, fence: { kind: 'blocked', because: 'a peer is down' } },
+      'a peer is down',
+    ],
+  ])('stops waiting for a failover if the stall %s', async (_, later, text) => {
+    const { operator, stalls, leader } = stallLeader({ kind: 'due' });
+    const { time } = operator.scenario.world;
+    const began = time.now;
+    time.in(10_000, () => Object.assign(stalls, { [leader]: later }));
+    expect((await operator.run('switchover')).said).toContain(text);
+    expect(time.now - began).toBeLessThan(60_000);
+  });
+
   test('fails if no member takes over', async () => {
     const { operator } = stallLeader({ kind: 'fenced' });
     expect(await operator.run('switchover')).toMatchObject({ exitCode: 3, reasons: ['deadline-exceeded'] });

@@ -1,9 +1,6 @@
-import type {
-  MemberProblem,
-  Observation,
-  ObservedMember,
-  VolumeStall,
-} from '@moult/rolling-upgrade/internal';
+import type { VolumeStall } from './mounted-volume.js';
+import type { Observation, ObservedMember } from './observation.js';
+import type { MemberProblem } from './problem.js';
 
 /** A node whose image reports that its data volume has stalled. */
 export interface StalledNode extends VolumeStall {

@@ -1,0 +1,26 @@
+import { expect, test } from 'vitest';
+import { Scenario } from '../simulator/scenario.js';
+
+test('no member is stopped while another one answers from memory, and its volume has stalled', async () => {
+  const scenario = new Scenario({ seed: 2, nodes: 3 });
+  const plan = await scenario.mustPlan('upgrade', '2');
+  const { time } = scenario.world;
+  const thawedAt = time.now + 60_000;
+  const hands = scenario.hands();
+  const { eyes } = hands.ports;
+  const query = eyes.guests.bind(eyes);
+  eyes.guests = async (instances) =>
+    (await query(instances)).map(({ answer, ...guest }) => {
+      if (answer.kind !== 'answered' || answer.volume.kind !== 'mounted') return { ...guest, answer };
+      const isStalled = answer.volume.node === 'kv-3' && time.now < thawedAt;
+      const volume = { ...answer.volume, ...(isStalled && { stall: { seconds: 12 } }) };
+      return { ...guest, answer: { ...answer, volume } };
+    });
+  const stops: number[] = [];
+  const end = await scenario.runOnce(plan, hands, (event) => {
+    if (event.kind !== 'recorded' || event.entry.fact.kind !== 'effect-intended') return;
+    if (event.entry.fact.step === 'take-down') stops.push(event.entry.at);
+  });
+  expect(end).toMatchObject({ kind: 'finished', outcome: 'done' });
+  expect(Math.min(...stops)).toBeGreaterThanOrEqual(thawedAt);
+});

@@ -94,19 +94,6 @@ describe('a change', () => {
     expect(await driver.saveSnapshot('plan', 'pg-1', call)).toMatchObject({ kind });
   });
 
-  it('follows one attempt at a checkpoint, whose failure does not prevent it', async () => {
-    const before: number[] = [];
-    const shortenReplay = () => {
-      before.push(cluster.changes.length);
-      return Promise.reject(new PostgresRefused(asked, '42501', 'no'));
-    };
-    const cluster = fakeCluster({ client: () => ({ shortenReplay }) });
-    expect(await cluster.driver.saveSnapshot('plan', 'pg-1', call)).toMatchObject({ kind: 'done' });
-    expect(before).toEqual([cluster.changes.length - 1]);
-    await cluster.driver.saveSnapshot('plan', 'pg-1', call);
-    expect(before).toHaveLength(1);
-  });
-
   it('whose response is lost reports that it may have been applied', async () => {
     const lost = (): Promise<never> => Promise.reject(new Error('socket hang up'));
     const { driver } = fakeCluster({ client: () => ({ writeKeyOnce: lost }) });

@@ -7,7 +7,6 @@ import { defineSmallCluster } from '../own-cluster/small-cluster.js';
 import { TeamFolder } from '../own-cluster/team-folder.js';
 import { TimedWriter } from '../own-cluster/timed-writer.js';
 import { sizeForHeavyLoad, startHeavyLoad } from '../test-support/heavy-load.js';
-import { compareHandovers } from './handover.js';
 import { formatPairs, type Pair } from './pairs.js';
 import { turnLines, turnOf } from './turn.js';
 
@@ -83,8 +82,6 @@ test.each(['postgres', 'etcd'])(
         { work: 'whole upgrade', ms: loaded.wholeMs, baselineMs: idle.wholeMs },
       );
     }
-    if (name === 'postgres') pairs.push(...(await compareHandovers(lab, team, pairCount)));
-    print(JSON.stringify(pairs));
     const { reachedPerSecond, aimPerSecond, unit } = load.stop();
     print(`${name}, ${String(reachedPerSecond)} ${unit} a second`, ...formatPairs(pairs));
     expect(reachedPerSecond).toBeGreaterThanOrEqual(aimPerSecond / 2);

@@ -8,7 +8,7 @@ const tests: readonly RegExp[] = [
   /\.(test|campaign|bench)\.ts$/,
   /\/(test-support|testing)\//,
   /^e2e\/src\/(adopted|clients-network|described|own-cluster)\//,
-  /^e2e\/src\/benchmark\/(handover|replace-root-volumes|time-commands|time-sizes)\.ts$/,
+  /^e2e\/src\/benchmark\/(replace-root-volumes|time-commands|time-sizes)\.ts$/,
   /^e2e\/laboratory\/|^infra\/examples\/(?!releases\/)/,
   /^tools\/src\/(released|mutations)\//,
 ];

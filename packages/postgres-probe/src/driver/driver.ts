@@ -21,6 +21,9 @@ const databaseMs = 60_000;
 /** How long a run waits for a checkpoint (ms). If the sentinel then does not fit into the same call, the next call writes it. */
 const checkpointMs = 12_000;
 
+/** The wait (ms) for a checkpoint before a switchover. It shares one call with the cache's warming and the switchover itself. */
+const handoverCheckpointMs = 4_000;
+
 /** The driver of PostgreSQL with Patroni. It never removes a member and never forces a promotion. */
 export function postgresDriver(options: PostgresDriverOptions): ServiceDriver {
   const context = contextOf(options, rounds);
@@ -92,6 +95,9 @@ function createLeadership({
       const handover = { primary: client, successor, to, term };
       const warming = limits.isUrgent ? null : await warmer.prepare(handover, limits);
       if (warming !== null) return warming;
+      // Patroni's own checkpoint is then short, so little is written during it, and writes pause only while that is flushed.
+      if (!limits.isUrgent)
+        await client.shortenReplay?.({ ...limits, deadlineMs: handoverCheckpointMs }).catch(() => undefined);
       const delay = await slotKeeper?.prepare({ from, to }, settings, limits);
       if (delay != null) return delay;
       await client.switchOver({ from, to }, limits);

@@ -1,10 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { poll } from '@moult/aws/internal';
-import { findPostgresPrimary, type Laboratory } from '@moult/laboratory';
-import { expect } from 'vitest';
-import type { TeamFolder } from '../own-cluster/team-folder.js';
+import { findPostgresPrimary, imageStore, Laboratory } from '@moult/laboratory';
+import { expect, test } from 'vitest';
+import { loadService } from '../own-cluster/load-service.js';
+import { createSmallCluster } from '../own-cluster/small-cluster.js';
+import { TeamFolder } from '../own-cluster/team-folder.js';
 import { TimedWriter } from '../own-cluster/timed-writer.js';
-import type { Pair } from './pairs.js';
+import { sizeForHeavyLoad, startHeavyLoad } from '../test-support/heavy-load.js';
+import { formatPairs, type Pair } from './pairs.js';
 
 /** The interval between writes through each member (ms), which is the precision of a pause. */
 const writeEveryMs = 100;
@@ -12,27 +15,24 @@ const writeEveryMs = 100;
 /** Clients write for this long (ms) after a handover, because commits wait until a standby follows the new primary. */
 const afterMs = 5_000;
 
-/** Measures the write pauses of `moult switchover` and of `patronictl switchover` in turns, on the PostgreSQL cluster `dev`. */
-export async function compareHandovers(
-  lab: Laboratory,
-  team: TeamFolder,
-  pairCount: number,
-): Promise<readonly Pair[]> {
-  const measureOwn = (): Promise<number> =>
-    measurePause(lab, (node) => team.moult(`switchover dev ${node} --yes`));
+const pairCount = 3;
+
+test('`moult switchover` and `patronictl switchover` take turns under heavy load, and lose no write', async () => {
+  await using team = await TeamFolder.withCheckout();
+  await using lab = await Laboratory.open(await loadService('postgres'), 3, [], { imageStore });
+  await createSmallCluster(team, lab, await sizeForHeavyLoad(lab));
+  await using _load = await startHeavyLoad(lab);
   const measureBaseline = (): Promise<number> =>
     measurePause(lab, (node) => runPatronictl(lab, `switchover --force --candidate ${node}`));
   // A handover takes a checkpoint, which helps the next one. So every measured handover follows another.
   await measureBaseline();
   const pairs: Pair[] = [];
-  while (pairs.length < pairCount)
-    pairs.push({
-      work: 'write pause of a handover',
-      ms: await measureOwn(),
-      baselineMs: await measureBaseline(),
-    });
-  return pairs;
-}
+  while (pairs.length < pairCount) {
+    const ms = await measurePause(lab, (node) => team.moult(`switchover dev ${node} --yes`));
+    pairs.push({ work: 'write pause of a handover', ms, baselineMs: await measureBaseline() });
+  }
+  process.stdout.write(`${JSON.stringify(pairs)}\n${formatPairs(pairs).join('\n')}\n`);
+}, 1_200_000);
 
 async function measurePause(lab: Laboratory, handOver: (node: string) => Promise<unknown>): Promise<number> {
   const successor = await awaitSuccessor(lab);

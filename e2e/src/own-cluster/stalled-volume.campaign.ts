@@ -11,6 +11,9 @@ import { TimedWriter } from './timed-writer.js';
 // The timeout of each test (ms). The tests of a service share one cluster, and run in order.
 const timeout = 1_200_000;
 
+/** PostgreSQL retains a quarter of its volume for an absent member. These 400 s of the load cover the freeze and the crash recovery after it. */
+const postgresGiB = 32;
+
 const polling = { timeout: 60_000, interval: 500 };
 
 function report({ service }: AdvisedCluster, result: string): void {
@@ -84,7 +87,8 @@ describe.each([
     cleanUp.push(team);
     const lab = await Laboratory.open(service, 3, [], { imageStore });
     cleanUp.push(lab);
-    await createSmallCluster(team, lab, hasFence ? await sizeForHeavyLoad(lab) : name);
+    const sized = hasFence ? await sizeForHeavyLoad(lab) : { name };
+    await createSmallCluster(team, lab, name === 'postgres' ? { ...sized, volumeGiB: postgresGiB } : sized);
     cluster = new AdvisedCluster(service, lab, team);
   }, timeout);
   // The fence is judged under heavy load. The other services are only measured.
@@ -135,7 +139,8 @@ describe.each([
       await freezeDuring(cluster, [leader], hasFence ? 180 : 100, async () => {
         const switchover = cluster.paste('switchover dev --yes', hasFence ? 0 : 4);
         const [said] = await Promise.all([switchover, expectDiagnosis(cluster, leader)]);
-        expect(said).toContain(hasFence ? `has taken over from ${leader}` : 'has stalled');
+        const refusal = name === 'cassandra' ? 'has no leader' : 'has stalled';
+        expect(said).toContain(hasFence ? `has taken over from ${leader}` : refusal);
         await expectDiagnosis(cluster, leader);
       }).finally(async () => report(cluster, await readWatchLog(cluster, leader)));
       const pause = writer.findLongestPause(frozenAt);

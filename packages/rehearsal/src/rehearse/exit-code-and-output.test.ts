@@ -31,17 +31,18 @@ test('a pass with an undecided write pause exits with 0, and the last line gives
   const { watched } = await simulateEvidence();
   const { from, to } = watched.record.schedule;
   const middle = (from + to) / 2;
+  // The pause is just above its limit of 5 s. A longer one would also leave too few of this short run's writes answered.
   const operations = watched.record.operations.map((one): Operation => {
-    const isLost = one.kind === 'write' && (one.end ?? 0) > middle && (one.end ?? 0) < middle + 5_200;
+    const isLost = one.kind === 'write' && (one.end ?? 0) > middle && (one.end ?? 0) < middle + 5_050;
     return isLost ? { ...one, outcome: 'unknown' } : one;
   });
-  const waits = [{ who: 'kv-1', from: middle, to: middle + 5_200, ms: 3_000 }];
+  const waits = [{ who: 'kv-1', from: middle, to: middle + 5_050, ms: 3_000 }];
   const host = { ...watched.host, waits };
   const slow = { ...watched, record: { ...watched.record, operations }, host };
   const passed = said(await buildJudgedResult({ watched: slow, leadership: 'disturbed' }));
   expect(passed.code).toBe(0);
   expect(passed.err.at(-1)).toMatch(
-    /^PASSED; this host was too busy to judge the outage: no write was acknowledged for 5\.2\d s .*\(kv-1 3\.00 s\)$/,
+    /^PASSED; this host was too busy to judge the outage: no write was acknowledged for 5\.0\d s .*\(kv-1 3\.00 s\)$/,
   );
   expect(read(passed)).toMatchObject({ outcome: 'told', verdict: { kind: 'passed' } });
 });

@@ -81,8 +81,8 @@ export const stalledVolumeInvariants: readonly DataInvariant[] = [
       createHookMutation(
         'postgres',
         'a standby that does not stream confirms no commits',
-        ' or not is_replicating',
-        '',
+        'not is_replicating',
+        'False',
       ),
       {
         rule: 'only a refused connection signals a working volume',

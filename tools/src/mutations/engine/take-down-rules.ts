@@ -141,7 +141,7 @@ export const takeDownRules: readonly Mutation[] = [
   {
     rule: 'a deadline runs from the recorded start',
     file: 'decide/deadline.ts',
-    find: 'Math.max(state.at, calledAt(state, progress), movedAt)',
+    find: 'Math.max(state.at, calledAt(state, progress), movedAt, findTurnStart(progress, step))',
     put: 'progress.attachedAt',
     test: [tests, 'runs from the recorded start'],
   },

@@ -116,7 +116,7 @@ export const runRules: readonly Mutation[] = [
   {
     rule: 'an unhealthy member gets its instance before a later node',
     file: 'decide/launch-ahead.ts',
-    find: "place !== 'absent' &&",
+    find: "place !== 'unhealthy' &&",
     put: '',
     test: ['proof/launch-ahead.test.ts', 'an unhealthy member gets its instance'],
   },

@@ -11,9 +11,6 @@ import { TimedWriter } from './timed-writer.js';
 // The timeout of each test (ms). The tests of a service share one cluster, and run in order.
 const timeout = 1_200_000;
 
-/** PostgreSQL retains a quarter of its volume for an absent member. These 400 s of the load cover the freeze and the crash recovery after it. */
-const postgresGiB = 32;
-
 const polling = { timeout: 60_000, interval: 500 };
 
 function report({ service }: AdvisedCluster, result: string): void {
@@ -88,7 +85,7 @@ describe.each([
     const lab = await Laboratory.open(service, 3, [], { imageStore });
     cleanUp.push(lab);
     const sized = hasFence ? await sizeForHeavyLoad(lab) : { name };
-    await createSmallCluster(team, lab, name === 'postgres' ? { ...sized, volumeGiB: postgresGiB } : sized);
+    await createSmallCluster(team, lab, sized);
     cluster = new AdvisedCluster(service, lab, team);
   }, timeout);
   // The fence is judged under heavy load. The other services are only measured.

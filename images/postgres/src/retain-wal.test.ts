@@ -55,8 +55,13 @@ own['retain_wal'](own['Member']('patroni.json'), time.monotonic() - ${String(abs
   return { patch: JSON.parse(read('patch')) as unknown, advanced: read('advanced') };
 }
 
-test('the primary retains as much WAL for an absent member as a slot would', () => {
-  expect(runRound({}).patch).toEqual(raisedTo(25_000));
+test('the primary retains more WAL for an absent member than a slot would, while its volume stays roomy', () => {
+  expect(runRound({}).patch).toEqual(raisedTo(61_000));
+  expect(runRound({ free: 50_000 }, raisedTo(61_000)).patch).toEqual(raisedTo(31_000));
+});
+
+test('a fuller volume still retains as much as a slot would', () => {
+  expect(runRound({ free: 40_000 }).patch).toEqual(raisedTo(25_000));
 });
 
 test('a volume at 85 % retains only what fits beside the WAL of a checkpoint', () => {
@@ -68,7 +73,7 @@ test.each([
   ['all members stream', { streaming: ['pg-2', 'pg-3'] }],
   ['there is an archive', { has_archive: true }],
   ['this member is a standby', { is_primary: false }],
-  ['the setting is higher already', { settings: { ...settings, wal_keep_size: 30_000 } }],
+  ['the setting is higher already', { settings: { ...settings, wal_keep_size: 70_000 } }],
 ])('nothing is raised if %s', (_, facts) => {
   expect(runRound(facts).patch).toBeNull();
 });

@@ -19,6 +19,7 @@ const usual = {
   settings,
   streaming: ['pg-2'],
   slots: {},
+  pinned: 0,
 };
 
 const withSize = (size: string | null, record?: object | null) => ({
@@ -27,13 +28,13 @@ const withSize = (size: string | null, record?: object | null) => ({
 });
 const raisedTo = (raised: number) => withSize(`${String(raised)}MB`, { before: '256MB', least: 256, raised });
 
-/** Runs one round of the program with fake clients. Returns its patch for Patroni, and the statements that advance a slot. */
+/** Runs one round of the program with fake clients. Returns its patch for Patroni, and the statements that change something. */
 function runRound(facts: object, config: object = withSize('256MB'), absentSeconds = 60) {
   const cwd = mkdtempSync(join(tmpdir(), 'moult-retention-'));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
   const members = ['pg-1', 'pg-2', 'pg-3'].map((name) => ({ name }));
   const files = {
-    psql: `#!/bin/sh\nfor last; do :; done; case $last in *advance*) echo "$last" >>advanced ;; *) echo '${JSON.stringify({ ...usual, ...facts })}' ;; esac`,
+    psql: `#!/bin/sh\nfor last; do :; done; case $last in *advance* | checkpoint) echo "$last" >>advanced ;; *) echo '${JSON.stringify({ ...usual, ...facts })}' ;; esac`,
     etcdctl: `#!/bin/sh\necho '${JSON.stringify({ members })}'`,
     curl: `#!/bin/sh\nfor word; do case $word in {*) echo "$word" >patch ;; esac; done; echo '${JSON.stringify(config)}'`,
     patch: 'null',
@@ -106,4 +107,10 @@ test("only a member's slot is advanced, and only when its WAL no longer fits", (
   expect(runRound({ slots, free: 15_000, has_archive: true }).advanced).toBe(
     `select pg_replication_slot_advance('pg_3', 'F/0'::pg_lsn - ${String(6_000 * 2 ** 20)})\n`,
   );
+});
+
+test('a checkpoint removes the WAL that a filling volume no longer retains', () => {
+  const filling = { free: 9_000, wal: 60_000, settings: { ...settings, wal_keep_size: 40_000 } };
+  const runWith = (facts: object) => runRound({ ...filling, ...facts }, raisedTo(40_000)).advanced;
+  expect([{}, { free: 11_000 }, { pinned: 50_000 }].map(runWith)).toEqual(['checkpoint\n', '', '']);
 });

@@ -17,8 +17,11 @@ export async function observeService(
 ): Promise<ObservedService> {
   const { loaded, traits, description, connection } = context;
   const at = connection.now();
-  const states = await requeryLagging(await queryMembers(context, nodes, focus), positionOf, (state) =>
-    rereadPosition(context, state),
+  const states = await requeryLagging(
+    await queryMembers(context, nodes, focus),
+    positionOf,
+    (state) => rereadPosition(context, state),
+    { maxLag: focus?.maxLag },
   );
   const answered = states.filter((state) => state.kind === 'answered');
   return {

@@ -72,7 +72,12 @@ export {
 } from './decide/raise-member-timeout.js';
 export { type AbortWait, findAbortWait } from './decide/abort-wait.js';
 export type { Ask, DeadlineRequest, MemberTimeoutRequest } from './perform/request.js';
-export { describeStall, listStalledNodes, type StalledNode } from './model/stalled-volumes.js';
+export {
+  describeStall,
+  excuseLagBehindStall,
+  listStalledNodes,
+  type StalledNode,
+} from './model/stalled-volumes.js';
 export type { ObservationPorts } from './perform/gather.js';
 export type { CheckEvent, CheckResult, RunningCheck } from './perform/check.js';
 export type { CheckPoint, PlannedCheck } from './model/check.js';

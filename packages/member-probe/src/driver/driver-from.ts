@@ -21,7 +21,7 @@ export function driverFrom<Client, Facts extends Answered, Sentinels, Claim exte
 ): ServiceDriver {
   return {
     ...changesFrom(context, operations),
-    look: (nodes) => observe(context, operations.observer, nodes),
+    look: (nodes, focus) => observe(context, operations.observer, nodes, focus?.maxLag),
   };
 }
 

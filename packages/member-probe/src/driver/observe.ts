@@ -19,6 +19,7 @@ export async function observe<Client, Facts extends Answered, Sentinels>(
   context: Context<Client>,
   observer: Observer<Client, Facts, Sentinels>,
   nodes: readonly string[],
+  maxLag?: number,
 ): Promise<ObservedService> {
   const query = (node: string): Promise<QueriedMember<Client, Facts, Sentinels>> =>
     queryNode(context, observer, node);
@@ -26,6 +27,7 @@ export async function observe<Client, Facts extends Answered, Sentinels>(
     await Promise.all(nodes.map(query)),
     (member) => ('sentinels' in member ? (observer.positionOf?.(member.answer) ?? null) : null),
     ({ label }) => query(label),
+    { maxLag },
   );
   const at = Math.min(context.now(), ...members.map((member) => member.at));
   const { answerOf, ...cluster } = await observer.assess({ at, members });

@@ -5,7 +5,7 @@ import { type LogPosition, requeryLagging } from './requery-lagging.js';
 type Member = { name: string } & Partial<LogPosition>;
 
 /** Returns the final positions and the further queries. `later` has each member's next positions. */
-async function requery(members: readonly Member[], later: Record<string, number[]> = {}) {
+async function requery(members: readonly Member[], later: Record<string, number[]> = {}, maxLag?: number) {
   const queries: string[] = [];
   const result = await requeryLagging(
     members,
@@ -14,6 +14,7 @@ async function requery(members: readonly Member[], later: Record<string, number[
       queries.push(member.name);
       return Promise.resolve({ ...member, index: later[member.name]?.shift() ?? member.index ?? 0 });
     },
+    { maxLag },
   );
   return { positions: result.map(({ index }) => index), queries };
 }
@@ -45,6 +46,10 @@ test('a small lag, an unreachable member and a cluster without a leader cost no 
       ])
     ).queries,
   ).toEqual([]);
+});
+
+test('a lower maxLag makes a smaller lag worth a query', async () => {
+  expect((await requery([leader, { name: 'b', index: 940 }], { b: [1_000] }, 50)).queries).toEqual(['b']);
 });
 
 test('the leader of the highest term is the standard', async () => {

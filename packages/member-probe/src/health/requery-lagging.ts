@@ -8,8 +8,14 @@ export interface LogPosition {
   readonly index: number;
   /** The term in which the member reports that it is the leader. Null if it does not. */
   readonly leaderTerm: number | null;
-  /** The lag that needs no further query. Default: half of the default `maxLag`. */
+  /** The lag that needs no further query. Default: half of `maxLag`. */
   readonly tolerance?: number;
+}
+
+interface RequeryOptions {
+  readonly signal?: AbortSignal | undefined;
+  /** Default: the engine's default. */
+  readonly maxLag?: number | undefined;
 }
 
 /** The pauses before each further query (ms). The first outlasts PostgreSQL's `wal_writer_delay` of 200 ms. */
@@ -27,12 +33,12 @@ export async function requeryLagging<Member>(
   queried: readonly Member[],
   positionOf: (member: Member) => LogPosition | null,
   query: (member: Member) => Promise<Member>,
-  signal?: AbortSignal,
+  { signal, maxLag = defaultSettings.maxLag }: RequeryOptions = {},
 ): Promise<readonly Member[]> {
   const leader = findLeaderPosition(queried.flatMap((member) => positionOf(member) ?? []));
   if (leader === undefined) return queried;
   const seemsBehind = (member: Member): boolean => {
-    const { index = Infinity, tolerance = defaultSettings.maxLag / 2 } = positionOf(member) ?? {};
+    const { index = Infinity, tolerance = maxLag / 2 } = positionOf(member) ?? {};
     return leader.index - index > tolerance;
   };
   const began = performance.now();
@@ -58,7 +64,7 @@ export async function queryInOrder<Client, Facts extends Answered>(
     await Promise.all(clients.map(async (client) => ({ client, report: await query(client) }))),
     ({ report: { answer } }) => (answer.kind === 'silent' ? null : positionOf(answer)),
     async ({ client }) => ({ client, report: await query(client) }),
-    signal,
+    { signal },
   );
   return queried.map(({ report }) => report);
 }

@@ -1,5 +1,6 @@
 import { gather } from '@moult/rolling-upgrade';
 import {
+  excuseLagBehindStall,
   listStalledNodes,
   type ObservationPorts,
   type Observation,
@@ -63,7 +64,7 @@ export async function observeUntilHealthy(
   for (let observationCount = 1; ; observationCount += 1) {
     const extraMs = Math.min((observationCount - 1) * extraStepMs, maxExtraMs);
     const observe = (): Promise<Observation> => gather(ports, release);
-    const seen = await (ports.deadlines?.extend(extraMs, observe) ?? observe());
+    const seen = excuseLagBehindStall(await (ports.deadlines?.extend(extraMs, observe) ?? observe()));
     const before = failures;
     // EC2 may still list an instance that a run has just terminated. Only a caller that waits longer than usual expects one per node.
     const unsettled = [

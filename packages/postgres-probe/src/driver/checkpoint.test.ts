@@ -30,4 +30,6 @@ it.each([
   const cluster = fakeCluster({ client: () => ({ shortenReplay }) });
   await cluster.driver.transferLeadership('pg-1', 'pg-2', { ...call, ...urgency });
   expect([before, cluster.changes.length]).toEqual([expected, 1]);
+  await cluster.driver.transferLeadership('pg-1', 'pg-2', { ...call, ...urgency });
+  expect(before).toEqual(expected);
 });

@@ -75,6 +75,8 @@ function createLeadership({
   adopted,
 }: PostgresDriverOptions): Leadership<PostgresClient, LeaderClaim> {
   const warmer = new CacheWarmer({ now, sleep, mayInstall: adopted !== true });
+  // A handover may wait minutes for a slot, and takes only one checkpoint.
+  const checkpointed = new Set<string>();
   return {
     claim: async (client, limits) => {
       const [database, patroni] = await Promise.all([client.status(limits), client.patroni(limits)]);
@@ -96,8 +98,9 @@ function createLeadership({
       const warming = limits.isUrgent ? null : await warmer.prepare(handover, limits);
       if (warming !== null) return warming;
       // Patroni's own checkpoint is then short, so little is written during it, and writes pause only while that is flushed.
-      if (!limits.isUrgent)
+      if (!limits.isUrgent && !checkpointed.has(`${to} ${String(term)}`))
         await client.shortenReplay?.({ ...limits, deadlineMs: handoverCheckpointMs }).catch(() => undefined);
+      checkpointed.add(`${to} ${String(term)}`);
       const delay = await slotKeeper?.prepare({ from, to }, settings, limits);
       if (delay != null) return delay;
       await client.switchOver({ from, to }, limits);

@@ -4,6 +4,7 @@ import { narrowToNode } from '../model/node-targets.js';
 import type { ObservedGuest, ObservedInstance, Observation } from '../model/observation.js';
 import type { NodeSpec } from '../model/release.js';
 import type { ObservationFocus } from '../model/service-call.js';
+import { defaultSettings } from '../model/settings.js';
 import { opening, type StepName, type Subject } from '../model/step-name.js';
 import { hasPassed, type Progress, subjectOf } from '../journal/progress.js';
 import type { Effect, Result } from '../journal/effect.js';
@@ -167,12 +168,14 @@ export function chooseScope(
   readonly focus: ObservationFocus;
 } {
   const { plan } = progress;
+  const { maxLag } = plan?.settings ?? defaultSettings;
   const begun = [...nodesInHand(progress)].filter(
     (node) => 'save-snapshot' in subjectOf(progress, node).steps,
   );
   const focus = {
     stopping: begun.filter((node) => !hasPassed(progress, node, 'take-down')),
     returning: begun.filter((node) => 'start-service' in subjectOf(progress, node).steps),
+    ...(maxLag !== defaultSettings.maxLag && { maxLag }),
   };
   return {
     nodes: nodesToShow(progress, last),

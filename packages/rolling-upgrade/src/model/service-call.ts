@@ -36,6 +36,8 @@ export interface ObservationFocus {
   readonly stopping: readonly string[];
   /** The nodes that need `waitsFor` and `sentinel`. */
   readonly returning: readonly string[];
+  /** The lag that the run allows. Omitted if it has the default. */
+  readonly maxLag?: number;
 }
 
 const flag = z.literal(true).exactOptional();

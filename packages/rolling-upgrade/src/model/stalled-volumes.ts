@@ -45,7 +45,7 @@ export function markStalledMembers(seen: Observation): Observation {
   if (stalled.length === 0) return seen;
   const members = seen.service.members.map((member) => {
     const stall = stalled.find(({ node }) => node === member.node);
-    return stall === undefined ? excuseLag(member, stalled) : addStall(member, stall);
+    return stall === undefined ? member : addStall(member, stall);
   });
   return { ...seen, service: { ...seen.service, members } };
 }
@@ -58,7 +58,17 @@ function addStall({ answer, ...member }: ObservedMember, stall: VolumeStall): Ob
   };
 }
 
-/** A follower cannot receive the writes that a stalled leader has only in memory. */
+/**
+ * Counts the followers of a stalled leader as healthy if they are only behind it, because they cannot receive the writes that it has only in
+ * memory. Safety rule: this serves a diagnosis, and never the gates of a run. Pure.
+ */
+export function excuseLagBehindStall(seen: Observation): Observation {
+  const stalled = listStalledNodes(seen);
+  if (stalled.length === 0) return seen;
+  const members = seen.service.members.map((member) => excuseLag(member, stalled));
+  return { ...seen, service: { ...seen.service, members } };
+}
+
 function excuseLag(member: ObservedMember, stalled: readonly StalledNode[]): ObservedMember {
   if (member.answer.kind !== 'answered') return member;
   const { problems = [], ...answer } = member.answer;

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { gather } from '../perform/gather.js';
 import { Scenario } from '../simulator/scenario.js';
 
 test('no member is stopped while another one answers from memory, and its volume has stalled', async () => {
@@ -23,4 +24,22 @@ test('no member is stopped while another one answers from memory, and its volume
   });
   expect(end).toMatchObject({ kind: 'finished', outcome: 'done' });
   expect(Math.min(...stops)).toBeGreaterThanOrEqual(thawedAt);
+});
+
+test("a run does not count a stalled leader's lagging follower as healthy", async () => {
+  const scenario = new Scenario({ seed: 2, nodes: 3 });
+  const { ports } = scenario.hands();
+  const { guests, service } = await scenario.observe();
+  const problems = [{ kind: 'catching-up', message: 'it is two hours behind' }];
+  Object.assign(service.members[0]?.answer ?? {}, { healthy: false, problems });
+  const leader = guests[2]?.answer;
+  if (leader?.kind === 'answered') Object.assign(leader.volume, { stall: { seconds: 12 } });
+  ports.eyes.guests = () => Promise.resolve(guests);
+  ports.driver.look = () => Promise.resolve(service);
+  const seen = await gather(ports, scenario.world);
+  expect(seen.service.members.map(({ answer }) => answer.kind === 'answered' && answer.healthy)).toEqual([
+    false,
+    true,
+    false,
+  ]);
 });

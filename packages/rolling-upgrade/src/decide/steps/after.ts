@@ -13,8 +13,9 @@ import {
   versionRight,
   votersBack,
 } from '../gates/whole-again.js';
+import { subjectOf } from '../../journal/progress.js';
 import { holds, notApplicable, notYet } from '../../journal/verdict.js';
-import { type Gate, type NodeSite, othersOf, type Step } from '../site.js';
+import { type Gate, type NodeSite, othersOf, type Step, unfinished } from '../site.js';
 
 /** The gates that must hold in several consecutive observations before a replaced node counts as healthy. */
 export const healthGates: readonly Gate<NodeSite>[] = [
@@ -98,7 +99,7 @@ export const retireOld: Step<NodeSite> = {
   },
   after: [
     (here) => {
-      const left = othersOf(here).map((one) => one.id);
+      const left = othersOf(here).flatMap(({ id }) => (isTerminationAccepted(here, id) ? [] : id));
       const says =
         here.replacement === null ? 'it has no instance left' : 'the replacement is the only instance';
       return left.length === 0
@@ -112,3 +113,15 @@ export const retireOld: Step<NodeSite> = {
   shownBy: 'a-later-look',
   seen: 'once',
 };
+
+/**
+ * Whether the cloud has accepted the termination of an instance, so that the next node need not wait seconds for the listing. The last
+ * node does wait, because the command that follows the run would count the instance as a spare.
+ */
+function isTerminationAccepted(here: NodeSite, instance: string): boolean {
+  const state = subjectOf(here.progress, here.subject).steps['retire-old'];
+  if (state?.kind !== 'acted' || state.effect.kind !== 'terminate') return false;
+  const isWaiting = ({ node }: NodeSite['move']): boolean =>
+    subjectOf(here.progress, node).stage === 'before';
+  return state.effect.instance === instance && unfinished(here).some(isWaiting);
+}

@@ -31,14 +31,14 @@ export function locateShipped(name: string): string {
 export class DescribedCluster implements AsyncDisposable {
   readonly team: TeamFolder;
   readonly lab: Laboratory;
+  readonly service: ServiceDefinition;
   readonly #subnet: string;
-  readonly #service: ServiceDefinition;
 
   private constructor(team: TeamFolder, lab: Laboratory, subnet: string, service: ServiceDefinition) {
     this.team = team;
     this.lab = lab;
     this.#subnet = subnet;
-    this.#service = service;
+    this.service = service;
   }
 
   /** Starts the cloud and writes `moult.config.ts`. `path` is the service's description. */
@@ -77,7 +77,7 @@ export default defineCluster({
 
   /** Runs the command of each of the description's protections. Returns the state of each before and after. */
   async addMissingProtections(): Promise<readonly (readonly string[])[]> {
-    const { name, provisioning } = this.#service;
+    const { name, provisioning } = this.service;
     const node = `${name}-2`;
     await using opened = await this.lab.openForObservation('dev', name);
     const states: string[][] = [];
@@ -92,7 +92,7 @@ export default defineCluster({
 
   /** Expects the firewall's rule that keeps the service's user from the metadata service. It only reads the rules. */
   async expectRoleDenied(): Promise<void> {
-    const { name } = this.#service;
+    const { name } = this.service;
     const uid = (await this.lab.root(`${name}-1`, `id -u ${name}`)).trim();
     const rules = await this.lab.root(`${name}-1`, 'nft list ruleset');
     expect(rules).toContain(`meta skuid ${uid} ip daddr 169.254.169.254 reject`);

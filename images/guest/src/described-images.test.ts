@@ -32,6 +32,12 @@ const request = (changes: object = {}) => ({
   ...changes,
 });
 
+test('the texts by which a log is read are not part of an image, so they replace no node', () => {
+  const withLog = imagesOf({ log: { ready: 'ledger is ready', damagedData: ['bad checksum'] } });
+  expect(withLog.recordRecipe?.('2.0.1')).toHaveProperty(['create.start']);
+  expect(withLog.recordRecipe?.('2.0.1')).toEqual(imagesOf().recordRecipe?.('2.0.1'));
+});
+
 test('a pinned version has its own file and Debian release', () => {
   expect(imagesOf().image(request({ version: '1.9.0' }))).toMatchObject({
     base: { name: 'debian-12-amd64-*' },

@@ -28,6 +28,7 @@ same: node['cluster.id']
 # A member is up if it has caught up with the active controller within the last 10 seconds.
 members: ['quorum.filter(m, int(quorum[0].caughtUp) - int(m.caughtUp) < 10000).map(m, m.id)']
 healthy: ["quorum[0].status == 'Leader'"]
+starting: has(node.starting)
 requires:
   - { value: node.directories, is: '1', because: Moult keeps only one log directory per node }
   # A created cluster lacks a voter while one is rebuilt.
@@ -51,6 +52,16 @@ safeToStop:
     - that: cel.bind(voters, quorum.filter(m, m.status != 'Observer'), size(voters) <
         2 * size(voters.filter(m, m.id != node.id && int(quorum[0].caughtUp) - int(m.caughtUp) < 10000)))
       otherwise: the controllers would lose their majority
+  fromPeer:
+    ask:
+      {
+        rest:
+          { program: kafka, run: [partitions-without, '{healthyIds}'], as: pairs, when: has(node.broker) },
+      }
+    checks:
+      - that: rest.needed == ''
+        otherwise: partitions need a crashing broker to have min.insync.replicas
+        show: rest.needed
 caughtUp:
   ask: { own: { program: kafka, run: [partitions], as: pairs, when: has(node.broker) } }
   checks:
@@ -155,6 +166,18 @@ create:
         echo "$acls" | grep -q 'principal=User:app,.*operation=ALTER_CONFIGS,' || exit 3
       risk: applications can change the settings of every topic, including min.insync.replicas
       command: sudo -u kafka kafka-admin AclCommand --add --deny-principal User:app --operation AlterConfigs --topic "*"
+  log:
+    ready: Kafka Server started
+    badSetting:
+      - 'org.apache.kafka.common.config.ConfigException: '
+      - 'KafkaException: Class * cannot be found'
+    wrongVersion:
+      - No MetadataVersion with feature level
+      - "UnsupportedVersionException: Can't read version"
+    # Kafka also logs CorruptRecordException when it recovers from a crash, and fails its log directories when their volume is full.
+    damagedData:
+      - Malformed line in checkpoint file
+      - Error while reading the Quorum status from the file
   rejoin:
     needs: all
     remove: { file: kafka/remove-voter.sh }

@@ -17,6 +17,7 @@ leader: self.stats.nomad.leader_addr
 voters: ['raft.Servers[Voter=true].Address']
 position: self.stats.raft.applied_index
 healthy: [{ health.server.ok: true }]
+noQuorum: [No cluster leader]
 requires:
   - {
       value: self.config.LeaveOnTerm,

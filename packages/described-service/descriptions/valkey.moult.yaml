@@ -37,6 +37,7 @@ healthy:
   - { main.flags: master, info.role: master, main.ip: '{address}' }
   - { main.flags: master, info.master_link_status: up, info.master_host: '{leader}' }
 # A replica starts without a module unless the data has its types, but clients need its commands on the primary.
+noQuorum: [NOQUORUM]
 needs:
   - name: module
     list: { program: data, run: [--json, HELLO] }

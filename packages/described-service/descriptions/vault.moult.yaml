@@ -21,6 +21,7 @@ same: health.cluster_id
 healthy:
   - { health.sealed: false, health.standby: false }
   - { health.sealed: false, health.ha_connection_healthy: true }
+noQuorum: [local node not active but active cluster node not found]
 requires:
   - { value: seal.recovery_seal, is: true, because: a restarted member stays sealed without auto-unseal }
   - value: pilot.data.cleanup_dead_servers

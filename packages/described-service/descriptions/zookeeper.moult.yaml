@@ -24,6 +24,7 @@ voters: ['view.current_config.map(id, view.current_config[id].server_addresses[0
 position: stats.server_stats.last_processed_zxid
 # A member reaches the broadcast phase once it has synchronized with a leader that has a quorum.
 healthy: [{ zab.zabstate: broadcast, zab.voting: true, stats.read_only: false }]
+noQuorum: [This ZooKeeper instance is not currently serving requests]
 directories: [conf.data_dir, conf.data_log_dir]
 requires:
   - value: created || conf.client_port == 2181

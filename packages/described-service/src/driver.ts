@@ -73,7 +73,8 @@ export function describedDriver(
   return {
     ...atLeader,
     ...(description.leader === undefined && { saveSnapshot: bindMarkerWrite(context, sender) }),
-    look: (nodes, focus) => observeService({ ...context, loaded, traits: rules.traits }, nodes, focus),
+    look: (nodes, focus, isMajorityDown) =>
+      observeService({ ...context, loaded, traits: rules.traits, isMajorityDown }, nodes, focus),
     sendCall: (effect, call) => sender.sendCall(effect, call),
   };
 }

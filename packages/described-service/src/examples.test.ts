@@ -88,6 +88,6 @@ test('during an election, a NATS member is unhealthy, but not unreachable', asyn
   const server = { ...reportRoutesTo(addresses), jetstream: { meta: { cluster_size: 3 } } };
   expect(await readState({ server, health: { status: 'unavailable' } })).toMatchObject({
     kind: 'answered',
-    problems: [expect.any(String)],
+    problems: [{ kind: 'unknown' }],
   });
 });

@@ -42,6 +42,7 @@ const releasedDigests: Readonly<Record<string, readonly string[]>> = {
     '3db789d1eef64bd5fbf879faa072a222c0754dd567bc7fc6507bd35e0e3f8b92',
     'abd2bd898c1609d2daf05839de66027e0a1a6b59da8ef4907342a6b5f5bb53b6',
     'b7dd723c2bb307c8085db2c1a79e1c508659445e422a151aa924741a90f332e4',
+    '773baa95e80829d7f2a17a496d7e7f1cb24b5c4620bba8c90daa9262fbe78c36',
   ],
   nomad: [
     '4ee38398d9fd55aee6024129433bd0e9afdf8e581fe5c06dcf927e219416fde7',

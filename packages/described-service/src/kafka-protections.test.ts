@@ -37,7 +37,7 @@ test.each<KafkaScene>([
   { controlGroup: '/user.slice/user-1000.slice/user@1000.service/system.slice/broker.service' },
 ])('a process of another user or outside the unit is not the server (%j)', async (scene) => {
   expect(await send('quorum', scene)).toEqual({
-    output: expect.stringContaining('expected one running Kafka server') as unknown,
+    output: expect.stringContaining('Kafka is not running') as unknown,
     privileges: '',
     commands: '',
   });

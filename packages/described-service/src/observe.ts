@@ -121,7 +121,7 @@ function toAnswer(
   return {
     kind: 'answered',
     healthy: problems.length === 0,
-    ...(problems.length > 0 && { problems: problems.map((message) => ({ kind: 'unknown', message })) }),
+    ...(problems.length > 0 && { problems }),
     // A plan of an earlier version of Moult expects the suffix.
     version: context.traits.plainVersions === true ? version : fullVersion,
     ...toView(state, context.connection.nodes),

@@ -42,7 +42,10 @@ export function describedService(
         rules: rulesOf(loaded),
         snapshots: '',
       });
-      return { look: async (nodes) => warnOfUnproved(await driver.look(nodes), description, connection) };
+      return {
+        look: async (nodes, _, isMajorityDown) =>
+          warnOfUnproved(await driver.look(nodes, undefined, isMajorityDown), description, connection),
+      };
     },
     ...(description.finalize !== undefined && {
       finalization: buildFinalization(description.finalize, contextFor),
@@ -126,7 +129,7 @@ async function observeHealth(context: QueryContext, connection: ClusterConnectio
         state.kind === 'silent' ? `${state.node} does not answer: ${state.because}${hint}` : [],
       ),
       ...answered.flatMap(({ node, problems }) =>
-        problems.map((problem) => `${node} is not healthy: ${problem}`),
+        problems.map(({ message }) => `${node} is not healthy: ${message}`),
       ),
       ...answered
         .filter(

@@ -15,7 +15,7 @@ export type { Transport, TransportAnswer, TransportRequest } from './transport/t
 export { type MemberRequest, type RefusalCause, reasonOf, type Silence, silenceOf } from './ask/errors.js';
 export { linkedSignal } from './ask/linked-signal.js';
 export { downloadOptions, watchDownload } from './ask/within-deadline.js';
-export { memberDeadlineMs, travelMs } from './ask/member-deadline.js';
+export { defaultMemberMs, memberDeadlineMs, travelMs } from './ask/member-deadline.js';
 export { awaitUnlessAborted } from './ask/until-aborted.js';
 export { maxAnswerBytes, maxRefusalBytes } from './ask/answer.js';
 export { goDurationMs } from './ask/duration.js';

@@ -41,6 +41,7 @@ export {
   type Subject,
 } from './model/step-name.js';
 export { errorMessage } from './model/error-message.js';
+export { isMajorityDown, markLostQuorum } from './model/lost-quorum.js';
 export { quorumOf, toleranceOf } from './model/quorum.js';
 export { formatNames } from './model/format-names.js';
 export { clockText, dateText, dateTimeText, secondsText, spanText } from './model/time-text.js';

@@ -14,6 +14,8 @@ export interface MemberTiming {
   readonly memberMs?: number | undefined;
   /** Returns the time (ms) that is added to each deadline while an observation is repeated after a failure. */
   readonly extraMs?: () => number;
+  /** Returns the time (ms) that is left for all queries of a command. Omit if it has no limit. */
+  readonly remainingMs?: () => number;
 }
 
 /** PEM texts: the CA that verifies members, and the operator's client certificate and key. */

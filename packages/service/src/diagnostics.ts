@@ -16,7 +16,7 @@ export interface UnitDiagnostics {
   readonly unit: string;
   /** Matches the line with which the service reports that it works. Earlier lines are ignored. */
   readonly ready?: RegExp;
-  /** Matches the lines that report an error. The last one is quoted. */
+  /** Matches the lines that report an error. The first one of a failed start is quoted. */
   readonly error: RegExp;
   /** Reduces a line, of which at most 1,000 bytes are read, to the text to quote. Omit to quote all of it. */
   readonly quote?: (line: string) => string;

@@ -30,6 +30,7 @@ import { logicalSlotInvariants } from './data/logical-slots.js';
 import { membershipInvariants } from './data/membership.js';
 import { mongodbInvariants } from './data/mongodb.js';
 import { isolationInvariants } from './data/isolation.js';
+import { failingMemberInvariants } from './data/failing-members.js';
 import { kafkaInvariants } from './data/kafka.js';
 import { localSecretInvariants } from './data/local-secrets.js';
 import { busyClusterInvariants } from './data/busy-clusters.js';
@@ -132,6 +133,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...diagnosisInvariants,
   ...stalledVolumeInvariants,
   ...distanceInvariants,
+  ...failingMemberInvariants,
   ...kafkaInvariants,
   ...isolationInvariants,
   ...roleInvariants,

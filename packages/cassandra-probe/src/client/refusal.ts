@@ -24,6 +24,11 @@ export class CqlRefused extends MemberRefused {
   override get heard(): RefusalCause | undefined {
     return this.code === codes.unauthorized || this.code === codes.badCredentials ? 'no-rights' : undefined;
   }
+
+  /** A login needs a quorum of the replicas of system_auth. Its failure has the code of a wrong password, or of a missing permission. */
+  override get lacksQuorum(): boolean {
+    return this.says.includes('Cannot achieve consistency level');
+  }
 }
 
 /** Whether an error is a member's response with this code. */

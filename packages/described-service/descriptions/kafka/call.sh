@@ -13,12 +13,19 @@ group_id=$(id -g "$MOULT_UNIT_USER")
 # Safety rule: root opens no file that Kafka's user can write, and that user's code gains no privileges. Descriptor 3 is this script.
 as_kafka() {
   setpriv --reuid "$user_id" --regid "$group_id" --init-groups --no-new-privs -- \
-    sh -c 'cd "$0/cwd"; exec "$@"' "$process" "$@" 3<&-
+    sh -c 'cd "$0/cwd" 2>/dev/null || exit 1; exec "$@"' "$process" "$@" 3<&-
+}
+
+# A call fails in arbitrary ways if the server exits meanwhile, so this names the cause instead.
+explain_failure() {
+  local code=$?
+  [ "$code" -eq 0 ] || [ -z "$process" ] || [ -e "$process/cwd" ] || echo 'Kafka has exited during the call' >&2
+  exit "$code"
 }
 
 # argument_after PATTERN: prints the word that follows PATTERN on the server's command line.
 argument_after() {
-  tr '\0' '\n' <"$process/cmdline" | grep -xE -A1 -e "$1" | sed -n 2p
+  tr '\0' '\n' 2>/dev/null <"$process/cmdline" | grep -xE -A1 -e "$1" | sed -n 2p
 }
 
 # Safety rule: any user can start a process with Kafka's arguments, so only those of the unit and its user count.
@@ -26,20 +33,27 @@ list_servers() {
   local control_group candidate
   control_group=$(systemctl show -p ControlGroup --value "${MOULT_UNIT:?}.service")
   for candidate in $(grep -lszx 'kafka[.]Kafka' /proc/[0-9]*/cmdline | xargs -r dirname); do
-    grep -qsxF -e "$control_group" <(cut -d : -f 3- "$candidate/cgroup") || continue
-    [ "$(stat -c %u "$candidate")" != "$user_id" ] || echo "$candidate"
+    grep -qsxF -e "$control_group" <(cut -d : -f 3- "$candidate/cgroup" 2>/dev/null) || continue
+    [ "$(stat -c %u "$candidate" 2>/dev/null)" != "$user_id" ] || echo "$candidate"
   done
 }
 
 find_server() {
   process=$(list_servers)
-  if [ ! -d "$process" ]; then
+  if [ -z "$process" ]; then
+    echo 'Kafka is not running'
+    exit 1
+  elif [ ! -d "$process" ]; then
     echo 'expected one running Kafka server'
     exit 1
   fi
   # The server closes connections meanwhile, which makes find report an error.
   open_files=$(as_kafka find "$process/fd" -printf '%l\n' 2>/dev/null | sort -u) || true
   log_directories=$(sed -n 's,/[.]lock$,,p' <<<"$open_files")
+  if [ -z "$log_directories" ]; then
+    echo 'Kafka has not opened its log directory yet'
+    exit 1
+  fi
   server_jar=$(grep -m 1 -oE '.*/kafka_2[^-]*-[0-9.]+[.]jar' <<<"$open_files") || true
   release=$(sed -E 's/.*-([0-9.]+)[.]jar$/\1/' <<<"$server_jar")
   meta_properties=$(as_kafka cat "${log_directories%%$'\n'*}/meta.properties")
@@ -69,37 +83,52 @@ run_tool() {
     "$(find_class "$1")" --bootstrap-server "${bootstrap_servers:-$SERVER}" "$2" "$client_properties" "${@:3}"
 }
 
+# A broker opens its port only after it has recovered its logs, and has joined the cluster. State 0A is LISTEN.
+is_port_closed() {
+  local sockets
+  sockets=$(cat "$process"/net/tcp* 2>/dev/null) || return 1
+  ! grep -qE ":$(printf %04X "${SERVER##*:}") [0:]+ 0A " <<<"$sockets"
+}
+
 describe_node() {
+  local roles
+  roles=$(as_kafka grep '^\s*process.roles' "$(argument_after 'kafka[.]Kafka')" | grep -oE 'broker|controller' | sed 's/$/=yes/')
   echo "id=$node_id"
   echo "release=$release"
   echo "directories=$(wc -l <<<"$log_directories")"
   echo "$meta_properties"
-  as_kafka grep '^\s*process.roles' "$(argument_after 'kafka[.]Kafka')" | grep -oE 'broker|controller' | sed 's/$/=yes/'
+  echo "$roles"
+  if [[ $roles == *broker* ]] && is_port_closed; then echo starting=yes; fi
 }
+
+# The beginning of the awk programs that read the description of all topics.
+read_topics='
+  function field(name,    i) {
+    for (i = 1; i <= NF; i++) if (index($i, name ": ") == 1) return substr($i, length(name) + 3)
+  }
+  function has(ids, one) { return index("," ids ",", "," one ",") > 0 }
+  function count(ids,    parts) { return split(ids, parts, ",") }
+  # Ten examples are enough for a message, and the size of an answer is limited.
+  function add(kind) { if (added[kind]++ < 10) list[kind] = list[kind] " " field("Topic") "-" field("Partition") }
+  function print_list(kind) { print kind "=" list[kind] (added[kind] > 10 ? " and " (added[kind] - 10) " more" : "") }
+
+  # The tool may print an error and still exit with 0.
+  /^Error/ { print; exit 1 }
+  /^Topic:/ { minimum = match($0, /[ ,]min.insync.replicas=/) ? int(substr($0, RSTART + RLENGTH)) : 1 }
+'
 
 # Prints three lists about the partitions that have a replica on this broker:
 #   behind        partitions whose replica here is not in sync
 #   needed        partitions that cannot spare this broker now
 #   withoutSpare  topics that can never spare it, because they have no more replicas than min.insync.replicas
 classify_partitions() {
-  run_tool TopicCommand --command-config --describe | awk -F '\t' -v id="${node_id:?}" '
-    function field(name,    i) {
-      for (i = 1; i <= NF; i++) if (index($i, name ": ") == 1) return substr($i, length(name) + 3)
-    }
-    function has_this_broker(ids) { return index("," ids ",", "," id ",") > 0 }
-    function count(ids,    parts) { return split(ids, parts, ",") }
-    # Ten examples are enough for a message, and the size of an answer is limited.
-    function add(kind) { if (added[kind]++ < 10) list[kind] = list[kind] " " topic "-" field("Partition") }
-
-    # The tool may print an error and still exit with 0.
-    /^Error/ { print; exit 1 }
-    /^Topic:/ { minimum = match($0, /[ ,]min.insync.replicas=/) ? int(substr($0, RSTART + RLENGTH)) : 1 }
-    field("Partition") == "" || !has_this_broker(field("Replicas")) { next }
+  run_tool TopicCommand --command-config --describe | awk -F '\t' -v id="${node_id:?}" "$read_topics"'
+    field("Partition") == "" || !has(field("Replicas"), id) { next }
     {
       topic = field("Topic")
       replicas = count(field("Replicas"))
       in_sync = count(field("Isr"))
-      is_in_sync = has_this_broker(field("Isr"))
+      is_in_sync = has(field("Isr"), id)
       is_offline = field("Leader") !~ /^[0-9]/
 
       if (!is_in_sync) add("behind")
@@ -115,10 +144,27 @@ classify_partitions() {
       if (is_needed || (is_offline && replicas > 1)) add("needed")
     }
     END {
-      print "behind=" list["behind"]
-      print "needed=" list["needed"]
-      print "withoutSpare=" list["withoutSpare"]
+      print_list("behind")
+      print_list("needed")
+      print_list("withoutSpare")
     }'
+}
+
+# list_needing_others IDS: prints the partitions that work now, and would not with only these brokers.
+#
+# An offline partition is not listed, even if a crashing broker has its only current copy. A stop keeps that copy, and may be the only way
+# to bring it back. A rebuild, which would discard it, has its own check.
+list_needing_others() {
+  run_tool TopicCommand --command-config --describe | awk -F '\t' -v healthy="${1:?}" "$read_topics"'
+    field("Partition") == "" || field("Leader") !~ /^[0-9]/ || count(field("Replicas")) == 1 { next }
+    {
+      in_sync = split(field("Isr"), ids, ",")
+      remaining = 0
+      for (i = 1; i <= in_sync; i++) remaining += has(healthy, ids[i])
+      has_spare = count(field("Replicas")) > minimum
+      if (remaining == 0 || (has_spare && in_sync >= minimum && remaining < minimum)) add("needed")
+    }
+    END { print_list("needed") }'
 }
 
 # list_only_copies ID: prints a line for each topic with partitions whose only replica is on that broker, which may be down.
@@ -195,6 +241,7 @@ finalize() {
   run_tool FeatureCommand --command-config upgrade "$option" "${release%.*}"
 }
 
+trap explain_failure EXIT
 find_server
 call=$1
 shift
@@ -203,6 +250,7 @@ node) describe_node ;;
 quorum) run_tool MetadataQuorumCommand --command-config describe --replication ;;
 features) run_tool FeatureCommand --command-config describe ;;
 partitions) classify_partitions ;;
+partitions-without) list_needing_others "$1" ;;
 only-copies) list_only_copies "$1" ;;
 create-topic) create_topic "$@" ;;
 write) run_tool ConsoleProducer --producer.config --topic moult --sync --request-required-acks all ;;

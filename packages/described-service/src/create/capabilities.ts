@@ -53,7 +53,7 @@ function buildProvisioning(name: string, create: Creation): Provisioning {
   const { peers, clients = [] } = create.ports;
   return {
     loginUser: 'admin',
-    diagnostics: [buildDiagnostics(name)],
+    diagnostics: [buildDiagnostics(name, create.log)],
     peerPorts: toPorts('peers', peers),
     ...(clients.length > 0 && { clientPorts: toPorts('client', clients) }),
     ...(create.allNodesVote === true && { allNodesVote: true }),

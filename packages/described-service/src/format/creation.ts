@@ -36,6 +36,14 @@ interface Protection {
   readonly command: string;
 }
 
+/** The texts by which a service's log is read. */
+interface LogTexts {
+  readonly ready?: string;
+  readonly badSetting?: readonly string[];
+  readonly wrongVersion?: readonly string[];
+  readonly damagedData?: readonly string[];
+}
+
 /** The key `create` of a description: how to build the service's image and start its nodes. */
 export interface Creation {
   readonly defaultVersion: string;
@@ -60,6 +68,7 @@ export interface Creation {
   readonly login?: { readonly user?: string; readonly password: string };
   readonly reservedSettings?: readonly string[];
   readonly allNodesVote?: boolean;
+  readonly log?: LogTexts;
   readonly rejoin?: Rejoin;
   readonly backup?: { readonly method: 'volume'; readonly secrets?: readonly string[] };
 }
@@ -130,6 +139,25 @@ const protection = z.strictObject({
   command: script.describe('The command for `moult ssh` that adds it. Moult only prints it.'),
 });
 
+/** Safety rule: a short text would match harmless lines, and could make intact data count as damaged. */
+const logText = z
+  .string('must be a part of a log line')
+  .regex(/^[ -~]*$/, 'must be one line of ASCII characters')
+  .refine(
+    (text) => text.replaceAll(/[* ]/g, '').length >= 8,
+    'needs at least 8 characters besides * and spaces',
+  )
+  .refine((text) => text.split('*').length <= 3, 'may have * at most twice');
+
+const logTexts = z.array(logText, 'must be a list of texts').min(1).max(20).exactOptional();
+
+const log = z.strictObject({
+  ready: logText.exactOptional().describe('The server has started. Earlier lines are ignored.'),
+  badSetting: logTexts.describe('The server rejects its configuration.'),
+  wrongVersion: logTexts.describe('Another version has written the data.'),
+  damagedData: logTexts.describe('Its files are corrupt. `status` then advises a rebuild.'),
+});
+
 /** Validates the shape of the key `create`. */
 export const creationSchema: z.ZodType<Creation> = z.strictObject({
   defaultVersion: version.describe('The version that `moult init` writes.'),
@@ -194,6 +222,9 @@ export const creationSchema: z.ZodType<Creation> = z.strictObject({
     .boolean()
     .exactOptional()
     .describe('Set if a service without `leader` has a quorum of all its nodes.'),
+  log: log
+    .exactOptional()
+    .describe('Parts of log lines that say why a server keeps failing. In them, * matches any text.'),
   rejoin: rejoin.exactOptional().describe('How an emptied member returns. Enables `replace --rebuild`.'),
   backup: z
     .strictObject({

@@ -48,6 +48,8 @@ export interface Checklist {
 /** The checks before a stop, and the data that is unavailable during it in any case. */
 export interface StopChecklist extends Checklist {
   readonly downtime?: readonly { readonly items: string; readonly because: string }[];
+  /** The checks that healthy members make in place of one that keeps crashing. */
+  readonly fromPeer?: Checklist;
 }
 
 /** Conditions that a member must meet before it changes its release series by one of their `steps`. */
@@ -116,6 +118,8 @@ export interface Description extends Readonly<
   readonly member?: string;
   readonly same?: string;
   readonly healthy: readonly (Readonly<Record<string, Scalar>> | string)[];
+  readonly starting?: string;
+  readonly noQuorum?: readonly string[];
   readonly requires?: readonly { readonly value: string; readonly is: Scalar; readonly because: string }[];
   readonly needs?: readonly Need[];
   readonly handOver?: Call;

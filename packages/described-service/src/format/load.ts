@@ -119,12 +119,14 @@ export function parseDescription(
   return {
     ...file,
     description: data,
-    // Role names are only printed, and the heavy load is never checked, so a change to them must not stop an unfinished run.
+    // These keys only explain a member's state or generate load, so a change to them must not stop an unfinished run.
     digest: createHash('sha256')
       .update(
         JSON.stringify({
           ...data,
           roleNames: undefined,
+          noQuorum: undefined,
+          create: data.create && { ...data.create, log: undefined },
           workload: data.workload && { ...data.workload, load: undefined },
         }),
       )

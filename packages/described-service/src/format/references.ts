@@ -15,13 +15,14 @@ export interface Problem {
 
 /** The keys that hold a call, a condition, a value, a list and plain text. */
 const callPlace =
-  /^(((safeToStop|caughtUp|safeToUpgrade|finalize)\.)?ask\.[^.]+|needs\.\d+\.(list|test)|onlyCopies\.list|handOver|snapshot|marker\.\w+|finalize\.call|(before|after)\w+\.[^.]+(\.save|\.undo)?)$/;
-const conditionPlace = /^(healthy\.\d+|roles\..+|finalize\.done|\w+\.checks\.\d+\.that)$/;
+  /^(((safeToStop(\.fromPeer)?|caughtUp|safeToUpgrade|finalize)\.)?ask\.[^.]+|needs\.\d+\.(list|test)|onlyCopies\.list|handOver|snapshot|marker\.\w+|finalize\.call|(before|after)\w+\.[^.]+(\.save|\.undo)?)$/;
+const conditionPlace =
+  /^(healthy\.\d+|roles\..+|starting|finalize\.done|\w+(\.fromPeer)?\.checks\.\d+\.that)$/;
 const valuePlace =
-  /^(version|leader|position|member|same|(voters|members|directories|needs\.\d+\.items)\.\d+|(requires\.\d+|marker\.read|before\w+\.[^.]+\.save)\.value|\w+\.checks\.\d+\.show|finalize\.levels\..+)$/;
+  /^(version|leader|position|member|same|(voters|members|directories|needs\.\d+\.items)\.\d+|(requires\.\d+|marker\.read|before\w+\.[^.]+\.save)\.value|\w+(\.fromPeer)?\.checks\.\d+\.show|finalize\.levels\..+)$/;
 const listPlace = /^(safeToStop\.downtime\.\d+|onlyCopies)\.items$/;
 const textPlace =
-  /^(cautions\.\d+|(requires|safeToStop\.downtime)\.\d+\.because|\w+\.checks\.\d+\.otherwise)$/;
+  /^((cautions|noQuorum)\.\d+|(requires|safeToStop\.downtime)\.\d+\.because|\w+(\.fromPeer)?\.checks\.\d+\.otherwise)$/;
 
 /** Checks the cross-references of a description that has passed the schema. Pure. */
 export function referenceProblems(description: Description): readonly Problem[] {
@@ -127,7 +128,13 @@ function patternProblems(pattern: string): readonly string[] {
   }
 }
 
-function variablesAt([key = '']: readonly string[], description: Description): readonly string[] {
+function variablesAt([key = '', inner]: readonly string[], description: Description): readonly string[] {
+  if (key === 'safeToStop' && inner === 'fromPeer')
+    return [...Object.keys(description.safeToStop?.fromPeer?.ask ?? {}), 'created'];
+  return variablesOfKey(key === 'starting' ? 'when' : key, description);
+}
+
+function variablesOfKey(key: string, description: Description): readonly string[] {
   if (key === 'needs') return ['list', 'answer'];
   if (/^(marker|before|onlyCopies)/.test(key)) return ['answer'];
   const section = sections.find((one) => one === key);
@@ -190,15 +197,21 @@ function changeProblems(description: Description): readonly Problem[] {
   });
 }
 
-function ownPlaceholders(place: string, { snapshot }: Description): readonly string[] {
-  if (place.startsWith('healthy.')) return ['leader'];
-  if (/^needs\.\d+\.test\./.test(place)) return ['item'];
-  if (/^before\w+\.[^.]+\.undo\./.test(place)) return ['saved'];
-  if (/^finalize\.(call\.|change)/.test(place)) return ['version', 'series'];
-  if (place.startsWith('onlyCopies.list.')) return ['rejoiningAddress', 'rejoiningId'];
-  if (place.startsWith('handOver.')) return ['to'];
-  if (place.startsWith('marker.write.')) return ['marker'];
-  return place.startsWith('snapshot.inspect.') && snapshot?.run === undefined ? ['file'] : [];
+/** The placeholders that only some places have. */
+const placeholdersByPlace: readonly (readonly [RegExp, readonly string[]])[] = [
+  [/^healthy\./, ['leader']],
+  [/^needs\.\d+\.test\./, ['item']],
+  [/^before\w+\.[^.]+\.undo\./, ['saved']],
+  [/^finalize\.(call\.|change)/, ['version', 'series']],
+  [/^onlyCopies\.list\./, ['rejoiningAddress', 'rejoiningId']],
+  [/^handOver\./, ['to']],
+  [/^marker\.write\./, ['marker']],
+];
+
+function ownPlaceholders(place: string, { snapshot, member }: Description): readonly string[] {
+  if (place.startsWith('safeToStop.fromPeer.ask.') && member !== undefined) return ['healthyIds'];
+  if (place.startsWith('snapshot.inspect.') && snapshot?.run === undefined) return ['file'];
+  return placeholdersByPlace.find(([pattern]) => pattern.test(place))?.[1] ?? [];
 }
 
 function proofProblems(description: Description): readonly Problem[] {

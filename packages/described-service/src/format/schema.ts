@@ -174,6 +174,13 @@ export const descriptionSchema: z.ZodType<Description> = z.strictObject({
     .describe(
       'Rows, each an expression or paths with their values. A member is healthy if one whole row holds.',
     ),
+  starting: condition
+    .exactOptional()
+    .describe('Holds while a member cannot serve yet. It gets no further calls.'),
+  noQuorum: z
+    .array(z.string().min(1))
+    .exactOptional()
+    .describe('Texts in the answers or errors of a member without a quorum.'),
   requires: z
     .array(z.strictObject({ value: path, is: scalar, because: z.string().min(1) }))
     .exactOptional()
@@ -221,7 +228,10 @@ export const descriptionSchema: z.ZodType<Description> = z.strictObject({
     .exactOptional()
     .describe('In the order of an upgrade. A node has the first role whose condition holds.'),
   safeToStop: checklist
-    .extend({ downtime })
+    .extend({
+      downtime,
+      fromPeer: checklist.exactOptional().describe('Checked on a healthy member if the node keeps crashing.'),
+    })
     .exactOptional()
     .describe('Must hold for a node right before it is stopped.'),
   caughtUp: checklist.exactOptional().describe('Must hold for a replaced node before the run continues.'),

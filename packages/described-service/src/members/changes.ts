@@ -9,7 +9,7 @@ import { timeoutMsOf } from '../rules.js';
 import { isRejected } from './answer.js';
 import { applies, listRecipients } from './collect.js';
 import type { CallInput, DescribedMember } from './member.js';
-import { type QueryContext, reachMembers } from './query.js';
+import { findRecipients, type QueryContext, reachMembers } from './query.js';
 
 /** How long a caller waits for a request (ms). It then continues in the background, so that the lease can be renewed. */
 const waitMs = 10_000;
@@ -122,13 +122,10 @@ export class ChangeSender {
     return change.when === undefined || applies(change, own) ? own.member : null;
   }
 
-  /** Each attempt takes the next member that is up, and the node's own one last. */
+  /** Each attempt takes the next healthy member, and the node's own one last. */
   async #chooseAny(change: Change, node: string | undefined, attempts: number): Promise<DescribedMember> {
     const names = this.#context.connection.nodes.toSorted((a, b) => Number(a === node) - Number(b === node));
-    const members = listRecipients(
-      change,
-      (await reachMembers(this.#context, names)).filter((one) => 'member' in one),
-    );
+    const members = listRecipients(change, await findRecipients(this.#context, change, names));
     const member = members[attempts % members.length];
     if (member === undefined) throw new Error('no member that can receive it is up');
     return member;

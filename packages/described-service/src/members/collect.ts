@@ -1,8 +1,8 @@
 import { MemberUnreadable } from '@moult/member-probe';
-import { firstStartQuery } from '../create/first-start.js';
 import { type Call, type Description, isPlain, type Queries } from '../format/description.js';
 import { type Answers, testCondition } from '../format/expression.js';
 import type { CallInput, DescribedMember } from './member.js';
+import { buildUnitCall, parseUnitState, unitCallName, type UnitState } from './unit-state.js';
 
 /** The result of one read-only call. */
 export type Reply = { readonly name: string; readonly call: Call } & (
@@ -11,13 +11,12 @@ export type Reply = { readonly name: string; readonly call: Call } & (
 );
 
 /** A member with its replies to the plain status calls. */
-export interface Respondent {
+export interface Respondent extends UnitState {
   readonly member: DescribedMember;
   readonly replies: readonly Reply[];
+  /** Set if the description's `starting` holds. */
+  readonly isStarting?: true;
 }
-
-/** A shared call goes to at most this many members, which bounds the duration of an observation. */
-const maxRecipients = 2;
 
 /** Sends one read-only call. It never rejects. */
 export function sendForReply(name: string, call: Call, ask: () => Promise<unknown>): Promise<Reply> {
@@ -29,19 +28,29 @@ export function sendForReply(name: string, call: Call, ask: () => Promise<unknow
 
 /** Sends a member the status calls that every member gets. */
 export async function askPlain(
-  { ask }: Description,
+  description: Description,
   member: DescribedMember,
   input: CallInput,
 ): Promise<Respondent> {
-  const calls = Object.entries(member.isCreated ? { ...ask, ...firstStartQuery } : ask).filter(([, call]) =>
-    isPlain(call),
-  );
-  return {
-    member,
-    replies: await Promise.all(
-      calls.map(([name, call]) => sendForReply(name, call, () => member.ask(call, input))),
+  const send = (name: string, call: Call): Promise<Reply> =>
+    sendForReply(name, call, () => member.ask(call, input));
+  const unitCall = buildUnitCall(description, member);
+  const [own, unit] = await Promise.all([
+    Promise.all(
+      Object.entries(description.ask).flatMap(([name, call]) => (isPlain(call) ? [send(name, call)] : [])),
     ),
+    unitCall && send(unitCallName, unitCall),
+  ]);
+  const { starting = 'false' } = description;
+  // Safety rule: a created member is not healthy while it is unknown whether its first start is complete.
+  const replies = member.isCreated && unit !== undefined && 'error' in unit ? [...own, unit] : own;
+  const respondent = {
+    member,
+    replies,
+    ...(unit !== undefined && 'value' in unit && parseUnitState(member.redact(String(unit.value)))),
   };
+  const isStarting = hasAnswered(respondent) && testCondition(toAnswers(respondent), starting) === true;
+  return { ...respondent, ...(isStarting && { isStarting }) };
 }
 
 /** Whether every call has succeeded. */
@@ -79,18 +88,27 @@ export async function isRecipient(
   return call.when === undefined || applies(call, await askPlain(description, member, input));
 }
 
-/** The members that are known to be up and to meet a call's `when`. */
-export function listRecipients(call: Call, respondents: readonly Respondent[]): readonly DescribedMember[] {
-  return respondents
-    .filter((one) => hasAnswered(one) && testCondition(toAnswers(one), call.when ?? 'true') === true)
-    .map(({ member }) => member);
+/** Whether a member has answered, and is neither starting nor being restarted again and again. */
+export function isSteady(respondent: Respondent): boolean {
+  return hasAnswered(respondent) && respondent.isStarting !== true && respondent.restarts === undefined;
 }
 
-/** Sends the calls of one observation that depend on the plain answers. Each shared call is sent once. */
+/** The members that are known to be up and to meet a call's `when`. One that keeps crashing is listed only if no other is. */
+export function listRecipients(call: Call, respondents: readonly Respondent[]): readonly DescribedMember[] {
+  const fitting = respondents.filter(
+    (one) =>
+      hasAnswered(one) &&
+      one.isStarting !== true &&
+      testCondition(toAnswers(one), call.when ?? 'true') === true,
+  );
+  return (fitting.some(isSteady) ? fitting.filter(isSteady) : fitting).map(({ member }) => member);
+}
+
+/** Sends the calls of one observation that depend on the plain answers. Equal calls are sent once. */
 export class FurtherCalls {
   readonly #respondents: readonly Respondent[];
   readonly #input: CallInput;
-  readonly #shared = new Map<string, Promise<unknown>>();
+  readonly #sent = new Map<string, Promise<unknown>>();
 
   /** `respondents` are in the order in which they are tried for a shared call. */
   constructor(respondents: readonly Respondent[], input: CallInput) {
@@ -103,26 +121,35 @@ export class FurtherCalls {
     return Promise.all(
       Object.entries(queries).map(([name, call]) =>
         sendForReply(name, call, async () => {
-          if (call.shared !== true)
-            return applies(call, respondent) ? respondent.member.ask(call, this.#input) : null;
-          const key = JSON.stringify(call);
-          if (!this.#shared.has(key)) this.#shared.set(key, this.askAny(name, call));
-          return this.#shared.get(key);
+          const isShared = call.shared === true;
+          if (!isShared && !applies(call, respondent)) return null;
+          const { member } = respondent;
+          const key = JSON.stringify([call, isShared ? null : member.node]);
+          if (!this.#sent.has(key))
+            this.#sent.set(key, isShared ? this.askAny(name, call) : member.ask(call, this.#input));
+          return this.#sent.get(key);
         }),
       ),
     );
   }
 
-  /** Sends a call to a member that meets its `when`, and after a failure to another. Rejects if none answers. */
+  /**
+   * Sends a call to a member that meets its `when`. A second one gets it after a failure, or after half of the deadline, so that a member
+   * that hangs does not make all others unknown. Rejects if neither answers.
+   */
   async askAny(name: string, call: Call): Promise<unknown> {
-    let failure: unknown = new Error(`no member that can answer the call ${name} is up`);
-    for (const member of listRecipients(call, this.#respondents).slice(0, maxRecipients)) {
-      try {
-        return await member.ask(call, this.#input);
-      } catch (error) {
-        failure = error;
-      }
-    }
-    throw failure;
+    const [first, second] = listRecipients(call, this.#respondents);
+    if (first === undefined) throw new Error(`no member that can answer the call ${name} is up`);
+    const asking = first.ask(call, this.#input);
+    if (second === undefined) return asking;
+    const { promise: isAnswered, resolve } = Promise.withResolvers<boolean>();
+    const timer = setTimeout(() => resolve(false), (this.#input.deadlineMs ?? 0) / 2);
+    asking.then(
+      () => resolve(true),
+      () => resolve(false),
+    );
+    if (await isAnswered.finally(() => clearTimeout(timer))) return asking;
+    const askingSecond = second.ask(call, this.#input);
+    return Promise.any([asking, askingSecond]).catch(() => askingSecond);
   }
 }

@@ -49,6 +49,6 @@ function conclusions(state: MemberState): readonly string[] {
       value === undefined ? [] : [`${key}: ${String(value)}`],
     ),
     ...unmet.map(({ setting, value, because }) => `unsafe: ${setting} is ${value}: ${because}`),
-    ...(problems.length === 0 ? ['healthy'] : problems.map((problem) => `NOT healthy: ${problem}`)),
+    ...(problems.length === 0 ? ['healthy'] : problems.map(({ message }) => `NOT healthy: ${message}`)),
   ];
 }

@@ -34,6 +34,8 @@ export class DescribedMember {
   readonly node: string;
   /** Whether Moult created its cluster. */
   readonly isCreated: boolean;
+  /** Whether its commands know its systemd unit. */
+  readonly hasUnit: boolean;
   /** The values of the placeholders that every call has. */
   readonly values: ReadonlyMap<string, string>;
   readonly #description: Description;
@@ -53,6 +55,7 @@ export class DescribedMember {
     const { host, port } = found.endpoint.address;
     this.node = found.node;
     this.isCreated = connection.adopted === undefined;
+    this.hasUnit = this.isCreated || connection.adopted?.units?.has(found.node) === true;
     this.values = new Map(
       Object.entries({
         address: listAddresses(connection).get(found.node) ?? host,

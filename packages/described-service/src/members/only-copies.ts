@@ -4,7 +4,7 @@ import type { Description } from '../format/description.js';
 import { evaluateList } from '../format/expression.js';
 import { NodeFinder } from './addresses.js';
 import { FurtherCalls } from './collect.js';
-import { queryLimits, reachMembers } from './query.js';
+import { findRecipients, queryLimits } from './query.js';
 
 const itemSchema = z.union([
   z.string().transform((name) => ({ name, detail: undefined })),
@@ -28,7 +28,7 @@ export async function listOnlyCopies(
     rejoiningAddress: node.serviceAddress,
     rejoiningId: String(nodes.findIndex(({ name }) => name === node.name) + 1),
   };
-  const respondents = (await reachMembers(context, connection.nodes)).filter((one) => 'member' in one);
+  const respondents = await findRecipients(context, onlyCopies.list, connection.nodes);
   const calls = new FurtherCalls(respondents, { ...queryLimits(context), values });
   const answer = await calls.askAny('onlyCopies.list', onlyCopies.list);
   const { data: items } = z.array(itemSchema).safeParse(evaluateList({ answer }, onlyCopies.items));

@@ -1,15 +1,18 @@
-import { memberDeadlineMs, reasonOf, type Silence, silenceOf } from '@moult/member-probe/internal';
-import type { ObservationFocus } from '@moult/rolling-upgrade/internal';
+import { memberDeadlineMs, reasonOf, silenceOf } from '@moult/member-probe/internal';
+import { type MemberSilence, type ObservationFocus, quorumOf } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection } from '@moult/service';
-import { type Description, isPlain, type Section, sections } from '../format/description.js';
+import { type Call, type Description, isPlain, type Section, sections } from '../format/description.js';
 import { valueAt } from '../format/expression.js';
 import { isPath } from '../format/path.js';
 import { queryMsOf } from '../rules.js';
 import type { NodeFinder } from './addresses.js';
+import { askPeers, type Peer } from './ask-peer.js';
 import {
   askPlain,
   FurtherCalls,
   hasAnswered,
+  isSteady,
+  listRecipients,
   type Reply,
   type Respondent,
   toAnswers,
@@ -18,6 +21,7 @@ import {
 import { addVersion } from './conclude.js';
 import { checkDirectories } from './directories.js';
 import { type CallInput, callText, DescribedMember } from './member.js';
+import { findNoQuorum, needsMajority } from './no-quorum.js';
 import { judgeSection } from './sections.js';
 import { deriveState, type MemberState } from './state.js';
 
@@ -36,10 +40,12 @@ export interface QueryContext {
   readonly connection: ClusterConnection;
   readonly nodes: NodeFinder;
   readonly trace?: ((trace: MemberTrace) => void) | undefined;
+  /** Resolves with whether EC2 and the instances show that most members are down. Omit if they are not queried. */
+  readonly isMajorityDown?: Promise<boolean> | undefined;
 }
 
 /** A member whose state is unknown. */
-export type Unknown = Silence & { readonly node: string };
+export type Unknown = MemberSilence & { readonly node: string };
 
 /** The focus of a query that needs only the members' status. */
 export const statusOnly: ObservationFocus = { stopping: [], returning: [] };
@@ -48,6 +54,12 @@ export const statusOnly: ObservationFocus = { stopping: [], returning: [] };
 interface Collected extends Respondent {
   readonly bySection: readonly (readonly [Section, readonly Reply[]])[];
   readonly marker: Reply | undefined;
+}
+
+/** A member's state, and its replies to the plain calls if its instance was reached. */
+interface Queried {
+  readonly respondent?: Respondent;
+  readonly state: MemberState | Unknown;
 }
 
 /** The deadline of one status call. */
@@ -80,16 +92,73 @@ export async function queryMembers(
   nodes: readonly string[],
   focus?: ObservationFocus,
 ): Promise<readonly (MemberState | Unknown)[]> {
+  const queried = await queryEach(context, nodes, focus);
+  const checklist = context.description.safeToStop?.fromPeer;
+  const isCrashing = ({ respondent, state }: Queried): boolean =>
+    respondent?.restarts !== undefined && (focus?.stopping.includes(state.node) ?? true);
+  const [first, ...others] = queried.filter(isHealthy);
+  if (checklist === undefined || first === undefined || !queried.some(isCrashing))
+    return queried.map(({ state }) => state);
+  const blockers = await askPeers(checklist, [first, ...others], queryLimits(context));
+  return queried.map((one) => {
+    if (!isCrashing(one)) return one.state;
+    const { state } = one;
+    return state.kind === 'silent'
+      ? { ...state, stopBlockers: blockers }
+      : { ...state, safeToStop: blockers };
+  });
+}
+
+/** The members that a call about the whole cluster may go to: the healthy ones that meet its `when`, or else any others that do. */
+export async function findRecipients(
+  context: QueryContext,
+  call: Call,
+  nodes: readonly string[],
+): Promise<readonly Respondent[]> {
+  const queried = await queryEach({ ...context, trace: undefined }, nodes, statusOnly);
+  const healthy = queried.filter(isHealthy).map(({ respondent }) => respondent);
+  if (listRecipients(call, healthy).length > 0) return healthy;
+  return queried.flatMap(({ respondent }) => respondent ?? []);
+}
+
+function isHealthy(queried: Queried): queried is Peer {
+  return queried.state.kind === 'answered' && queried.state.problems.length === 0;
+}
+
+async function queryEach(
+  context: QueryContext,
+  nodes: readonly string[],
+  focus: ObservationFocus | undefined,
+): Promise<readonly Queried[]> {
   const reached = await reachMembers(context, nodes);
   // A member that is stopping or starting has the least reliable view of the cluster, so it gets a shared call last.
   const busy = [...(focus?.stopping ?? []), ...(focus?.returning ?? [])];
   const rank = ({ member }: Respondent): number => Number(busy.includes(member.node));
   const respondents = reached.filter((one) => 'member' in one).sort((a, b) => rank(a) - rank(b));
-  const further = new FurtherCalls(respondents, queryLimits(context));
+  // Without a quorum, a call about the whole cluster would only run into its deadline.
+  const isQuorumLost = await hasLostQuorum(context, respondents);
+  const further = new FurtherCalls(isQuorumLost ? [] : respondents, queryLimits(context));
+  const scope = isQuorumLost ? statusOnly : focus;
   const collected = await Promise.all(
-    reached.map(async (one) => ('member' in one ? collect(context, one, further, focus) : one)),
+    reached.map(async (one) => ('member' in one ? collect(context, one, further, scope) : one)),
   );
-  return Promise.all(collected.map(async (one) => ('member' in one ? conclude(context, one, focus) : one)));
+  return Promise.all(
+    collected.map(async (one, at) => {
+      const plain = reached[at];
+      const state = 'member' in one ? await conclude(context, one, focus) : one;
+      return { state, ...(plain !== undefined && 'member' in plain && { respondent: plain }) };
+    }),
+  );
+}
+
+/** It waits for the cloud's answer only if too few members have given theirs. */
+async function hasLostQuorum(
+  { description, connection, isMajorityDown }: QueryContext,
+  respondents: readonly Respondent[],
+): Promise<boolean> {
+  if (!needsMajority(description, connection.adopted === undefined)) return false;
+  if (respondents.filter(isSteady).length >= quorumOf(connection.nodes.length)) return false;
+  return (await isMajorityDown) === true;
 }
 
 /** Queries one member's status. Rejects if it is unknown. */
@@ -100,7 +169,7 @@ export async function queryMember(
 ): Promise<MemberState> {
   const respondent = await askPlain(context.description, member, input);
   const collected = await collect(context, respondent, new FurtherCalls([respondent], input), statusOnly);
-  return deriveState(context, member, addVersion(context.description, toAnswers(collected)), input);
+  return deriveState(context, collected, addVersion(context.description, toAnswers(collected)), input);
 }
 
 async function collect(
@@ -113,9 +182,10 @@ async function collect(
   const { description } = context;
   const { member } = respondent;
   const isWanted = (section: Section): boolean =>
-    focus === undefined ||
-    (section === 'caughtUp' && focus.returning.includes(member.node)) ||
-    (section === 'safeToStop' && focus.stopping.includes(member.node));
+    canAnswer(description, respondent, section) &&
+    (focus === undefined ||
+      (section === 'caughtUp' && focus.returning.includes(member.node)) ||
+      (section === 'safeToStop' && focus.stopping.includes(member.node)));
   const read = isWanted('caughtUp') || isWanted('safeToStop') ? description.marker?.read : undefined;
   const [more, marker, ...bySection] = await Promise.all([
     further.ask(
@@ -129,10 +199,21 @@ async function collect(
         async (section) => [section, await further.ask(respondent, description[section]?.ask ?? {})] as const,
       ),
   ]);
-  const collected = { member, replies: [...respondent.replies, ...more], bySection, marker };
+  const collected = { ...respondent, replies: [...respondent.replies, ...more], bySection, marker };
   if (description.leader === undefined && description.member !== undefined && hasAnswered(collected))
     context.nodes.noteId(member.node, valueAt(toAnswers(collected), description.member) ?? '');
   return collected;
+}
+
+/** A member that is starting or keeps crashing would leave the calls about its data unanswered. A check that is not made does not hold. */
+function canAnswer(
+  { safeToStop }: Description,
+  { isStarting, restarts }: Respondent,
+  section: Section,
+): boolean {
+  if (section === 'safeToStop')
+    return isStarting !== true && (restarts === undefined || safeToStop?.fromPeer === undefined);
+  return section !== 'caughtUp' || (isStarting !== true && restarts === undefined);
 }
 
 async function conclude(
@@ -146,14 +227,17 @@ async function conclude(
   let state: MemberState | Unknown;
   try {
     const answers = addVersion(description, toAnswers(collected));
-    const derived = await deriveState(context, member, answers, queryLimits(context));
+    const derived = await deriveState(context, collected, answers, queryLimits(context));
     const misplaced =
       focus === undefined ? await checkDirectories(description, member, answers, queryLimits(context)) : [];
     state = { ...derived, unmet: [...derived.unmet, ...misplaced], marker: readMarker(description, marker) };
     for (const [section, own] of bySection)
       state = { ...state, ...judgeSection(description, section, { member, replies: [...replies, ...own] }) };
   } catch (error) {
-    state = { ...silenceOf(error), because: member.redact(reasonOf(error)), node };
+    const problems = findNoQuorum(description, replies);
+    // A call fails in arbitrary ways if the server exits meanwhile.
+    const because = collected.restarts ?? member.redact(reasonOf(error));
+    state = { ...silenceOf(error), because, node, ...(problems.length > 0 && { problems }) };
   }
   trace?.({
     node,

@@ -1,8 +1,8 @@
-import type { Downtime } from '@moult/rolling-upgrade/internal';
-import { listFirstStartProblems } from '../create/first-start.js';
+import { type Downtime, type MemberProblem, quorumOf } from '@moult/rolling-upgrade/internal';
 import type { Description } from '../format/description.js';
 import type { Answers } from '../format/expression.js';
 import type { NodeFinder } from './addresses.js';
+import type { Respondent } from './collect.js';
 import {
   extractReported,
   failedConditions,
@@ -10,7 +10,8 @@ import {
   type Unmet,
   unmetRequirements,
 } from './conclude.js';
-import type { CallInput, DescribedMember } from './member.js';
+import type { CallInput } from './member.js';
+import { findNoQuorum } from './no-quorum.js';
 
 /**
  * The state of a member that has answered every status call. Its peers are given by node name, or as reported if their address matches no
@@ -23,7 +24,7 @@ export interface MemberState extends Omit<Reported, 'leader'> {
   /** Present if the service has no leader. */
   readonly isLeaderless?: true;
   /** The reasons why the member is not healthy; empty if it is. */
-  readonly problems: readonly string[];
+  readonly problems: readonly MemberProblem[];
   /** For each row of `healthy`, the conditions that do not hold. */
   readonly rows?: readonly (readonly string[])[];
   readonly unmet: readonly Unmet[];
@@ -44,13 +45,20 @@ export interface MemberState extends Omit<Reported, 'leader'> {
   readonly marker?: string | undefined;
 }
 
+interface StateContext {
+  readonly description: Description;
+  readonly nodes: NodeFinder;
+  readonly connection: { readonly nodes: readonly string[] };
+}
+
 /** Derives a member's state from its answers. Rejects if a value is missing. */
 export async function deriveState(
-  { description, nodes }: { readonly description: Description; readonly nodes: NodeFinder },
-  member: DescribedMember,
+  { description, nodes, connection }: StateContext,
+  respondent: Respondent,
   answers: Answers,
   input: CallInput,
 ): Promise<MemberState> {
+  const { member } = respondent;
   const { node } = member;
   const reported = extractReported(description, answers, member.values.get('address') ?? '');
   const voters: string[] = [];
@@ -80,23 +88,38 @@ export async function deriveState(
     unmet,
     ...(description.leader === undefined && ({ isLeaderless: true } as const)),
   } as const;
-  const unfinished = listFirstStartProblems(answers).map((one) => member.redact(one));
-  return { ...state, problems: [...unfinished, ...listProblems(state, member.redact(reported.leader))] };
+  const symptoms = listProblems(state, member.redact(reported.leader), connection.nodes.length);
+  const noQuorum = symptoms.length === 0 ? [] : findNoQuorum(description, respondent.replies);
+  return { ...state, problems: [...listUnitProblems(respondent), ...noQuorum, ...symptoms] };
+}
+
+/** Safety rule: a member is not healthy before its first start is complete, or between two crashes. */
+function listUnitProblems({ unfinished, restarts, isStarting }: Respondent): readonly MemberProblem[] {
+  const messages = [unfinished ?? [], restarts ?? []].flat();
+  if (messages.length > 0) return messages.map((message) => ({ kind: 'unknown', message }));
+  return isStarting === true ? [{ kind: 'catching-up', message: 'it is still starting' }] : [];
 }
 
 function listProblems(
   { node, leader, isLeaderless, voters, rows = [] }: Omit<MemberState, 'problems'>,
   reportedLeader: string,
-): readonly string[] {
-  const noLeader =
-    reportedLeader === '' ? 'it reports no leader' : `its leader ${reportedLeader} is not one of the nodes`;
-  return [
-    ...(rows.some((row) => row.length === 0)
-      ? []
-      : rows.map((row, at) => `healthy row ${String(at + 1)}: ${row.join('; ')}`)),
-    ...(leader === null && isLeaderless !== true ? [noLeader] : []),
-    ...(voters.includes(node)
-      ? []
-      : [`it is not among ${isLeaderless ? 'the members that are up' : 'its own voters'}`]),
-  ];
+  nodeCount: number,
+): readonly MemberProblem[] {
+  const problems: MemberProblem[] = rows.some((row) => row.length === 0)
+    ? []
+    : rows.map((row, at) => ({
+        kind: 'unknown',
+        message: `healthy row ${String(at + 1)}: ${row.join('; ')}`,
+      }));
+  if (leader === null && isLeaderless !== true)
+    problems.push(
+      reportedLeader === ''
+        ? { kind: 'no-quorum', message: 'it reports no leader' }
+        : { kind: 'unknown', message: `its leader ${reportedLeader} is not one of the nodes` },
+    );
+  if (voters.includes(node)) return problems;
+  if (isLeaderless !== true)
+    return [...problems, { kind: 'unknown', message: 'it is not among its own voters' }];
+  const kind = voters.length < quorumOf(nodeCount) ? 'no-quorum' : 'unknown';
+  return [...problems, { kind, message: 'it is not among the members that are up' }];
 }

@@ -26,6 +26,12 @@ export interface KafkaScene {
   readonly unitUser?: string;
   /** The user that the adoption has recorded. */
   readonly recordedUser?: string;
+  /** By node: how often systemd has restarted its server, the last time just now. */
+  readonly restarts?: Readonly<Record<string, number>>;
+  /** The nodes whose servers have not opened their ports yet. */
+  readonly starting?: readonly string[];
+  /** The nodes without a server process. */
+  readonly exited?: readonly string[];
   /** Set for a cluster that Moult created. */
   readonly isCreated?: true;
 }
@@ -33,6 +39,7 @@ export interface KafkaScene {
 /** Stands in for `java`: records its arguments, and prints the file that is named after the main class. */
 const java = `#!/bin/sh
 echo "$*" >>../../commands
+echo "$(basename "$(dirname "$PWD")") $*" >>../../calls
 for word; do
   case $word in *kafka.tools.* | kafka.admin.*) exec cat "\${word##*.}" ;; esac
 done
@@ -44,7 +51,8 @@ const unitGroup = '/system.slice/broker.service';
 /** Creates stand-ins for `systemctl`, and for `setpriv`, which records its options and keeps the current user. */
 async function createPrograms(folder: string, { unitUser = userInfo().username }: KafkaScene): Promise<void> {
   const programs = {
-    systemctl: `case $* in *User*) echo '${unitUser}' ;; *ControlGroup*) echo ${unitGroup} ;; esac`,
+    systemctl: `case $* in *User*) echo '${unitUser}' ;; *ControlGroup*) echo ${unitGroup} ;;
+  *NRestarts*) printf 'NRestarts=%s\\nStateChangeTimestampMonotonic=%s000000\\n' "$RESTARTS" "$(cut -d . -f 1 /proc/uptime)" ;; esac`,
     setpriv: `printf '%s\\n' "$*" >>'${folder}/privileges'\nwhile [ "$1" != -- ]; do shift; done\nshift\nexec "$@"`,
   };
   for (const [name, text] of Object.entries(programs))
@@ -55,7 +63,8 @@ async function createPrograms(folder: string, { unitUser = userInfo().username }
 /** Creates the files of a server's process, as `/proc` has them. */
 async function createProcess(folder: string, id: string, scene: KafkaScene): Promise<void> {
   const { controllerRoles = 'controller', logDirectories = ['data'], release = '4.1.0' } = scene;
-  for (const name of ['fd', 'cwd/data', 'cwd/libs']) await mkdir(join(folder, name), { recursive: true });
+  for (const name of ['fd', 'net', 'cwd/data', 'cwd/libs'])
+    await mkdir(join(folder, name), { recursive: true });
   const tools: NonNullable<KafkaScene['tools']> = {
     MetadataQuorumCommand: await readRecording('quorum'),
     TopicCommand: await readRecording('topics'),
@@ -65,7 +74,7 @@ async function createProcess(folder: string, id: string, scene: KafkaScene): Pro
   for (const [name, text] of Object.entries(tools))
     if (text !== null) await writeFile(join(folder, 'cwd', name), text);
   await writeFile(join(folder, 'exe'), java, { mode: 0o755 });
-  await writeFile(join(folder, 'cmdline'), 'java\0-cp\0libs/*\0kafka.Kafka\0server.properties\0');
+  await createLiveFiles(folder, id, scene);
   await writeFile(join(folder, 'cgroup'), `0::${scene.controlGroup ?? unitGroup}\n`);
   const roles = Number(id) > 3 ? controllerRoles : 'broker';
   await writeFile(
@@ -80,10 +89,21 @@ async function createProcess(folder: string, id: string, scene: KafkaScene): Pro
   for (const [fd, file] of open.entries()) await symlink(file, join(folder, 'fd', String(fd)));
 }
 
+/** Creates the files that show whether a server runs and listens. */
+async function createLiveFiles(folder: string, id: string, scene: KafkaScene): Promise<void> {
+  if (scene.exited?.includes(id) !== true)
+    await writeFile(join(folder, 'cmdline'), 'java\0-cp\0libs/*\0kafka.Kafka\0server.properties\0');
+  // Port 9092 is 2384, and the controller's port 9093 opens first.
+  const port = scene.starting?.includes(id) === true ? '2385' : '2384';
+  await writeFile(join(folder, 'net/tcp'), `0: 00000000:${port} 00000000:0000 0A 00000000:00000000\n`);
+}
+
 /** A connection to recorded servers. */
 interface RecordedConnection extends AsyncDisposable, ClusterConnection {
   /** The arguments of every tool that has run, a line each. */
   readCommands(): Promise<string>;
+  /** The nodes on which a tool has run, once for each run. */
+  listCallers(tool: string): Promise<readonly string[]>;
   /** The arguments of every `setpriv`, a line each. */
   readPrivileges(): Promise<string>;
 }
@@ -109,7 +129,7 @@ export async function connectToRecordings(scene: KafkaScene): Promise<RecordedCo
     secrets: () => Promise.resolve(new Map()),
     ...(isCreated === undefined && { adopted }),
     run: (node, { text, arguments: words = [] }) => {
-      const local = `PATH=${folder}:$PATH\n${text}`
+      const local = `export PATH=${folder}:$PATH RESTARTS=${String(scene.restarts?.[node] ?? 0)}\n${text}`
         .replace('/proc/[0-9]*', join(folder, node))
         .replaceAll(lockFolder, join(folder, 'lock'))
         .replaceAll(environmentFile, join(folder, 'environment'));
@@ -121,6 +141,13 @@ export async function connectToRecordings(scene: KafkaScene): Promise<RecordedCo
       });
     },
     readCommands: () => readFile(join(folder, 'commands'), 'utf8'),
+    listCallers: async (tool) => {
+      const calls = await readFile(join(folder, 'calls'), 'utf8').catch(() => '');
+      return calls
+        .split('\n')
+        .flatMap((line) => (line.includes(tool) ? line.split(' ', 1) : []))
+        .toSorted();
+    },
     readPrivileges: () => readFile(join(folder, 'privileges'), 'utf8').catch(() => ''),
     [Symbol.asyncDispose]: () => rm(folder, { recursive: true }),
   };

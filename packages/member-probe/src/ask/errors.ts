@@ -1,4 +1,4 @@
-import { errorMessage } from '@moult/rolling-upgrade/internal';
+import { errorMessage, type MemberProblem } from '@moult/rolling-upgrade/internal';
 
 /** Identifies the request that an error is about. */
 export interface MemberRequest {
@@ -36,6 +36,7 @@ export interface Silence {
   readonly kind: 'silent';
   readonly because: string;
   readonly heard?: RefusalCause;
+  readonly problems?: readonly MemberProblem[];
 }
 
 /** An error response from a member. Each service subclasses it to add its error code. */
@@ -60,6 +61,11 @@ export class MemberRefused extends Error {
   /** Whether the member refused because it denied access or because it is a non-voting learner; undefined otherwise. Subclasses override it. */
   get heard(): RefusalCause | undefined {
     return undefined;
+  }
+
+  /** Whether the member says that it reaches too few of its peers. Subclasses override it. */
+  get lacksQuorum(): boolean {
+    return false;
   }
 }
 
@@ -100,6 +106,9 @@ export function reasonOf(error: unknown): string {
 
 /** Converts a failed request into a report that the member's state is unknown. */
 export function silenceOf(error: unknown): Silence {
-  const heard = error instanceof MemberRefused ? error.heard : undefined;
-  return { kind: 'silent', because: reasonOf(error), ...(heard === undefined ? {} : { heard }) };
+  const silence = { kind: 'silent', because: reasonOf(error) } as const;
+  if (!(error instanceof MemberRefused)) return silence;
+  if (error.lacksQuorum)
+    return { ...silence, problems: [{ kind: 'no-quorum', message: `it has no quorum: "${error.says}"` }] };
+  return error.heard === undefined ? silence : { ...silence, heard: error.heard };
 }

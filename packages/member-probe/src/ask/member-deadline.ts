@@ -16,5 +16,6 @@ export function travelMs({ roundTripMs }: MemberTiming = {}): number {
 
 /** The deadline of one query (ms): the member's own time, which the user's setting overrides, plus the time on the network. */
 export function memberDeadlineMs(timing: MemberTiming = {}, ownMs: number = defaultMemberMs): number {
-  return (timing.memberMs ?? ownMs) + travelMs(timing) + (timing.extraMs?.() ?? 0);
+  const deadlineMs = (timing.memberMs ?? ownMs) + travelMs(timing) + (timing.extraMs?.() ?? 0);
+  return Math.max(1, Math.min(deadlineMs, timing.remainingMs?.() ?? Infinity));
 }

@@ -46,6 +46,7 @@ export function adoptedTarget(
   const { account, cluster, opened } = session;
   const { image, nodeTargets = [] } = wanted;
   return {
+    status: account.hints.other('status'),
     observe: async ({ intent, last, maxObservations }) => {
       requireEnoughConnections(account.via, cluster.nodes.length, intent === 'upgrade' ? 1 : 0);
       // Only an upgrade is checked for blockers such as unsafe user data. A rollback restores each node's old root volume, on which user

@@ -77,7 +77,10 @@ function describeCrash({ guests }: Observation, instance: string): string | null
 }
 
 function describeMember(node: string, answer: ObservedMember['answer'], roles: RoleNames): string {
-  if (answer.kind === 'silent') return `unreachable: ${answer.because}`;
+  if (answer.kind === 'silent')
+    return answer.problems === undefined
+      ? `unreachable: ${answer.because}`
+      : `not healthy: ${describeProblems(answer.problems)}`;
   const role = answer.leader === node ? [roles?.leader ?? 'leader'] : [];
   const health = answer.healthy
     ? (role[0] ?? 'healthy')

@@ -95,7 +95,8 @@ export async function openAdopted(account: Account, cluster: AdoptedCluster): Pr
     memberMs: settingsSchema.safeParse(account.settings).data?.memberMs,
     ...routesOver(sshPool, cluster, deadlines),
   };
-  const connection = connectionOf(reach);
+  const { timeLimit } = account;
+  const connection = timeLimit?.apply(connectionOf(reach), service) ?? connectionOf(reach);
   const keyValue = service.keyValue?.bind(service, connection);
   const parts = { ec2, ec2Reads, now };
   const snapshots = join(account.folder, name, 'snapshots');
@@ -105,15 +106,15 @@ export async function openAdopted(account: Account, cluster: AdoptedCluster): Pr
   const members = memberObserver(service, connection);
   // Certificate expiry is checked only once, however often a plan observes the members, and never during a run.
   const certificates = memoize(() => readShownCertificates(adoption, nodes, reach, connection));
-  const observe = async (of: readonly string[]): Promise<ObservedService> => {
-    const seen = await members.look(of);
-    const more = expiryLines(await certificates(), now());
+  const observe: typeof members.look = async (...query) => {
+    const [seen, shown] = await Promise.all([members.look(...query), certificates()]);
+    const more = expiryLines(shown, now());
     return more.length === 0 ? seen : { ...seen, cautions: [...(seen.cautions ?? []), ...more] };
   };
   return {
     connection,
     certificates,
-    observationPorts: { clock, eyes: observer, roots, deadlines, driver: { look: observe } },
+    observationPorts: { clock, eyes: observer, roots, deadlines, timeLimit, driver: { look: observe } },
     roleNames: service.roleNames,
     service,
     rules: (seen, version) => service.rules(seen, version),

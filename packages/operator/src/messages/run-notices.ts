@@ -41,7 +41,10 @@ export class RunNotices {
     const raised = this.#describeRaise(event);
     this.#timingOut = new Map(
       event.service.members
-        .filter(({ answer }) => answer.kind === 'silent' && isQueryTimeout(answer))
+        // A longer deadline does not help a member whose problem is known, such as a lost quorum.
+        .filter(
+          ({ answer }) => answer.kind === 'silent' && answer.problems === undefined && isQueryTimeout(answer),
+        )
         .map(({ node }) => [node, this.#timingOut.get(node) ?? event.at]),
     );
     const { abort } = event;

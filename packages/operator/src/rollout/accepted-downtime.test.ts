@@ -18,6 +18,7 @@ async function plan(version: string, request: object = {}, reported: object = tw
   const target = {
     observe: () => Promise.resolve({ release: scenario.release(version), rules, observation }),
     checkPlan: () => Promise.resolve(),
+    status: { command: 'status', args: [], text: 'moult status' },
     deployment: {},
   };
   const last = { progress: nothingYet };
@@ -59,6 +60,7 @@ test('a plan is refused if the downtime of a node is unknown, but not a rollback
   await expect(plan('2', {}, unknown)).rejects.toMatchObject({
     exitCode: 4,
     reasons: ['downtime-unknown'],
+    next: 'moult status',
     message: expect.stringContaining('kv-2: access was denied') as unknown,
   });
   expect(await plan('1', {}, unknown)).toMatchObject({ kind: 'nothing-to-do' });

@@ -1,5 +1,6 @@
 import { describeDowntime, type Downtime, type ObservedService } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
+import type { NextStep } from '@moult/service/internal';
 import type { RolloutRequest } from './managed-cluster.js';
 
 /** The names that the operator has accepted. A rollback stops the same members as the run before it, and inherits that run's names. Pure. */
@@ -35,6 +36,7 @@ export function refuseUnknownDowntime(
   { members }: Pick<ObservedService, 'members'>,
   stopped: readonly string[],
   intent: RolloutRequest['intent'],
+  next?: NextStep,
 ): void {
   const isHealthy = members.every(({ answer }) => answer.kind === 'answered' && answer.healthy);
   if (intent === 'rollback' || !isHealthy) return;
@@ -44,8 +46,10 @@ export function refuseUnknownDowntime(
       : [],
   );
   if (reasons.length === 0) return;
-  throw CommandFailed.of('downtime-unknown', 4, [
-    'It is unknown which data would be unavailable while a node is stopped.',
-    ...reasons,
-  ]);
+  throw CommandFailed.of(
+    'downtime-unknown',
+    4,
+    ['It is unknown which data would be unavailable while a node is stopped.', ...reasons],
+    next,
+  );
 }

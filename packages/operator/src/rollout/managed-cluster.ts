@@ -190,6 +190,8 @@ export interface Target {
     refusals: readonly Refusal[],
     seen: Observation,
   ): Promise<{ readonly sentences: readonly string[]; readonly next: NextStep | undefined }>;
+  /** The command `status`, for a refusal that has no better next step. */
+  readonly status?: NextStep;
   /** The fields of a new run's record that a later rollback needs. Omit if the plan has everything. */
   origin?(plan: Plan, last: ObservedRun): Promise<Pick<RunRecord, 'from' | 'keepsImage'>>;
   readonly deployment: Deployment;

@@ -1,12 +1,17 @@
 import { gather } from '@moult/rolling-upgrade';
 import {
+  errorMessage,
   excuseLagBehindStall,
+  isMajorityDown,
   listStalledNodes,
+  markLostQuorum,
   type ObservationPorts,
   type Observation,
   type Release,
   type ObservedService,
 } from '@moult/rolling-upgrade/internal';
+import { emptyObservation } from './members.js';
+import type { TimeLimit } from './time-limit.js';
 
 /**
  * How often a cluster is observed before a member counts as unhealthy. On a busy host, an SSH login can outlast one observation and a
@@ -26,6 +31,9 @@ const againMs = 1_000;
  */
 const extraStepMs = 2_500;
 const maxExtraMs = 7_500;
+
+/** How long (ms) a driver may take to report, after the time limit has ended its queries. */
+const reportMs = 500;
 
 /** The time that is currently added to the deadlines of one connection to a cluster. */
 export class DeadlineExtension {
@@ -48,54 +56,106 @@ export interface ExtensiblePorts extends ObservationPorts {
   readonly deadlines?: Pick<DeadlineExtension, 'extend'>;
   /** Adds the problems that the logs and disks of these nodes show. Omit if they cannot be read. */
   readonly inspect?: (seen: ObservedService, nodes: readonly string[]) => Promise<ObservedService>;
+  /** Omit if the command may take as long as the retries need. */
+  readonly timeLimit?: TimeLimit | undefined;
 }
+
+type Target = Pick<Release, 'cluster' | 'nodes'> & Partial<Pick<Release, 'strategy'>>;
 
 /**
  * Observes a cluster for a plan. Retries with longer deadlines while a member is unreachable or unhealthy although its instance is running, until it has failed
  * `maxObservations` times in a row. Failures are counted per member, so that a member that is down does not use up the retries of the
- * others. If members keep flapping, it gives up after twice as many observations.
+ * others. If members keep flapping, it gives up after twice as many observations. A time limit ends the retries sooner.
  */
-export async function observeUntilHealthy(
+export function observeUntilHealthy(
   ports: ExtensiblePorts,
-  release: Pick<Release, 'cluster' | 'nodes'> & Partial<Pick<Release, 'strategy'>>,
+  release: Target,
   maxObservations: number = defaultObservations,
 ): Promise<Observation> {
+  const { timeLimit } = ports;
+  const observe = async (): Promise<Observation> => {
+    const seen = await observeRepeatedly(limitDriver(ports), release, maxObservations);
+    timeLimit?.beginChecks(seen);
+    return markLostQuorum(release.nodes, await addCauses(ports, seen));
+  };
+  return timeLimit?.observeOnce(observe) ?? observe();
+}
+
+async function observeRepeatedly(
+  ports: ExtensiblePorts,
+  release: Target,
+  maxObservations: number,
+): Promise<Observation> {
+  // Only a caller that waits longer than usual expects members to return meanwhile.
+  const isPatient = maxObservations > defaultObservations;
   let failures: ReadonlyMap<string, number> = new Map();
+  let seen = excuseLagBehindStall(await gather(ports, release));
   for (let observationCount = 1; ; observationCount += 1) {
-    const extraMs = Math.min((observationCount - 1) * extraStepMs, maxExtraMs);
-    const observe = (): Promise<Observation> => gather(ports, release);
-    const seen = excuseLagBehindStall(await (ports.deadlines?.extend(extraMs, observe) ?? observe()));
     const before = failures;
-    // EC2 may still list an instance that a run has just terminated. Only a caller that waits longer than usual expects one per node.
-    const unsettled = [
-      ...failingNodes(seen),
-      ...(maxObservations > defaultObservations ? listDoubledNodes(seen) : []),
-    ];
+    // EC2 may still list an instance that a run has just terminated.
+    const unsettled = [...failingNodes(seen), ...(isPatient ? listDoubledNodes(seen) : [])];
     failures = new Map(unsettled.map((node) => [node, (before.get(node) ?? 0) + 1]));
-    // A node that reports a stall needs no second observation, which would only wait for its member again.
-    const stalled =
-      maxObservations > defaultObservations ? [] : listStalledNodes(seen).map(({ node }) => node);
+    const explained = isPatient ? [] : listExplainedNodes(release, seen);
     const isConfirmed = [...failures].every(
-      ([node, count]) => count >= maxObservations || stalled.includes(node),
+      ([node, count]) => count >= maxObservations || explained.includes(node),
     );
-    if (isConfirmed || observationCount === 2 * maxObservations) return addCauses(ports, seen);
-    await ports.clock.sleep(againMs);
+    if (isConfirmed || observationCount === 2 * maxObservations) return seen;
+    const extraMs = Math.min(observationCount * extraStepMs, maxExtraMs);
+    const next = await observeAgain(ports, release, seen, extraMs);
+    if (next === null) return seen;
+    seen = excuseLagBehindStall(next);
   }
+}
+
+/** Null if the time limit leaves no room for it. An observation that the limit has cut short would show healthy members as unreachable. */
+async function observeAgain(
+  ports: ExtensiblePorts,
+  release: Target,
+  last: Observation,
+  extraMs: number,
+): Promise<Observation | null> {
+  const { clock, deadlines, timeLimit } = ports;
+  if (timeLimit !== undefined && timeLimit.remainingMs() < againMs + clock.now() - last.at) return null;
+  await clock.sleep(againMs);
+  const observe = (): Promise<Observation> => gather(ports, release);
+  const observing = deadlines?.extend(extraMs, observe) ?? observe();
+  if (timeLimit === undefined) return observing;
+  return timeLimit.limit(observing, timeLimit.remainingMs() - reportMs).catch(() => null);
+}
+
+/** A driver may have queries with deadlines of their own. If it outlasts the time limit, no member counts as having answered. */
+function limitDriver(ports: ExtensiblePorts): ExtensiblePorts {
+  const { driver, clock, timeLimit } = ports;
+  if (timeLimit === undefined) return ports;
+  const look: typeof driver.look = (nodes, ...rest) =>
+    timeLimit
+      .limit(driver.look(nodes, ...rest), timeLimit.remainingMs() + reportMs)
+      .catch((error: unknown) => {
+        if (timeLimit.remainingMs() > 0) throw error;
+        const answer = { kind: 'silent', because: errorMessage(error) } as const;
+        return { ...emptyObservation, members: nodes.map((node) => ({ node, at: clock.now(), answer })) };
+      });
+  return { ...ports, driver: { look } };
+}
+
+/** The nodes that need no second observation, which would only wait for them again: most members are down, or their volume has stalled. */
+function listExplainedNodes({ nodes }: Target, seen: Observation): readonly string[] {
+  const stalled = listStalledNodes(seen).map(({ node }) => node);
+  if (!isMajorityDown(nodes, seen)) return stalled;
+  // A survivor whose instance has not answered may only have had a slow SSH login.
+  return [...stalled, ...listReachableNodes(seen)];
+}
+
+function listReachableNodes({ cloud, guests }: Observation): readonly string[] {
+  return cloud.instances
+    .filter(({ id }) => guests.some(({ instance, answer }) => instance === id && answer.kind === 'answered'))
+    .map(({ node }) => node);
 }
 
 /** Inspects only nodes whose instances have just answered, because an unreachable one would cost another timeout. */
 async function addCauses({ inspect }: ExtensiblePorts, seen: Observation): Promise<Observation> {
   if (inspect === undefined) return seen;
-  const reachable = seen.cloud.instances.filter(({ id }) =>
-    seen.guests.some(({ instance, answer }) => instance === id && answer.kind === 'answered'),
-  );
-  return {
-    ...seen,
-    service: await inspect(
-      seen.service,
-      reachable.map(({ node }) => node),
-    ),
-  };
+  return { ...seen, service: await inspect(seen.service, listReachableNodes(seen)) };
 }
 
 /** Whether a member is unreachable or unhealthy although its node has a running instance. Pure. */

@@ -66,7 +66,7 @@ export async function planRollout(target: Target, request: RolloutRequest): Prom
           seen,
         };
   refuseLoss(listLost(atRisk, planned, request), request.acceptedLosses);
-  refuseUnknownDowntime(seen.service, listStopped(planned, request), intent);
+  refuseUnknownDowntime(seen.service, listStopped(planned, request), intent, target.status);
   refuseDowntime(listDowntime(seen.service, listStopped(planned, request)), acceptedDowntime);
   await target.checkPlan(planned);
   return planned;

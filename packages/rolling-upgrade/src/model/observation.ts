@@ -138,7 +138,7 @@ export interface ObservedGuest {
 export interface ServiceCrash {
   /** `failed`: systemd has given up, or the service is in a restart loop. `restarting`: it may still recover. */
   readonly kind: 'failed' | 'restarting';
-  /** The last lines of the service's log. */
+  /** The first error of the failed start, or the last lines of a log that has none. */
   readonly log: string;
 }
 
@@ -233,6 +233,8 @@ export interface MemberSilence {
   readonly heard?: 'no-rights' | 'learner';
   /** The causes that its instance or its log shows. Omitted if none is known. */
   readonly problems?: readonly MemberProblem[];
+  /** Present only if it keeps crashing, and a healthy member has checked whether it may stop: the reasons why it must not. */
+  readonly stopBlockers?: readonly string[];
 }
 
 /** The status of a member that responded. */

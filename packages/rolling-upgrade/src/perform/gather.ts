@@ -1,4 +1,5 @@
 import type { ObservedMember, Observation, ObservedService } from '../model/observation.js';
+import { isMajorityDown, markLostQuorum } from '../model/lost-quorum.js';
 import type { ObservationFocus } from '../model/service-call.js';
 import { markStalledMembers } from '../model/stalled-volumes.js';
 import type { Plan } from '../plan/plan.js';
@@ -36,12 +37,19 @@ export async function gather(
 ): Promise<Observation> {
   const at = ports.clock.now();
   const names = asked.members ?? plan.nodes.map((node) => node.name);
+  const members =
+    asked.members === undefined ? plan.nodes : plan.nodes.filter(({ name }) => names.includes(name));
+  const machines = observeCloudAndGuests(ports, plan, { inHand, asked });
+  const majorityDown = machines.then(
+    (seen) => isMajorityDown(members, seen),
+    () => false,
+  );
   const [{ cloud, guests }, service] = await Promise.all([
-    observeCloudAndGuests(ports, plan, { inHand, asked }),
-    ports.driver.look(names, asked.focus).then(shareLists),
+    machines,
+    ports.driver.look(names, asked.focus, majorityDown).then(shareLists),
   ]);
   const roundTripMs = ports.eyes.roundTripMs?.() ?? 0;
-  return markStalledMembers({
+  const seen = markStalledMembers({
     at,
     cloud,
     guests,
@@ -49,6 +57,7 @@ export async function gather(
     ...(asked.nodes === undefined ? {} : { shown: asked.nodes }),
     ...(roundTripMs === 0 ? {} : { roundTripMs }),
   });
+  return markLostQuorum(members, seen);
 }
 
 /** Deduplicates equal member lists. Most members report the same one, and comparing them all would be quadratic in the cluster size. */

@@ -19,9 +19,14 @@ export interface ServiceDriver {
   /**
    * Queries every named member directly, in parallel. An unreachable member must be reported as `silent`, never omitted or filled in from
    * other members' answers. Each report has the time of its query. Only a run passes `focus`. The driver may then start
-   * owed data repairs and pause scheduled ones, in the background.
+   * owed data repairs and pause scheduled ones, in the background. `isMajorityDown` resolves once the cloud and the instances have
+   * answered, so that the driver need not wait for a query that requires a quorum.
    */
-  look(nodes: readonly string[], focus?: ObservationFocus): Promise<ObservedService>;
+  look(
+    nodes: readonly string[],
+    focus?: ObservationFocus,
+    isMajorityDown?: Promise<boolean>,
+  ): Promise<ObservedService>;
 
   /**
    * Sends one request of a call in `traits.calls`. The result of `save` has `saved`. A long request continues in the background and gives

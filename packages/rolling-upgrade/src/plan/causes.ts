@@ -46,7 +46,7 @@ export function isDamaged(state: NodeState, states: readonly NodeState[], observ
   if (state.instance === null) return true;
   // Without a quorum, a running member may be unable to answer, or to finish its start.
   const hasNoFault = (one: NodeState): boolean =>
-    listKinds(one, observation).every((kind) => kind === 'catching-up');
+    listKinds(one, observation).every((kind) => kind === 'catching-up' || kind === 'no-quorum');
   const running = states.filter(
     (one) => one.version !== null || (one.instance !== null && !one.isDown && hasNoFault(one)),
   );

@@ -1,4 +1,5 @@
 import { byInstance, byNode } from '../model/index-of.js';
+import { isMajorityDown } from '../model/lost-quorum.js';
 import type { Observation } from '../model/observation.js';
 import { quorumOf } from '../model/quorum.js';
 import type { Release } from '../model/release.js';
@@ -41,11 +42,8 @@ export function diagnose(release: Pick<Release, 'nodes' | 'settings'>, observati
   // An unfinished creation needs no repair: running `create` again completes it.
   const founding = isFounding(release.nodes, observation);
   const next = founding ? null : nextRepair(states, groups, observation);
-  const isExplained = damaged.length + troubled.length > 0;
-  const isCutOff =
-    unknown.length > 0 && !isExplained && states.every(({ spec }) => isSilent(spec.name, observation));
   const problems = [
-    ...(isCutOff ? [cutOff] : []),
+    ...(isCutOff(release, groups, observation) ? [cutOff] : []),
     ...unreadable.map(({ spec }) => `The data volume of ${spec.name} is unreadable. Its data may be intact.`),
     ...out.filter((state) => !damaged.includes(state) && !troubled.includes(state)).flatMap(problemOf),
     ...(next === null || next.kind === 'replace' ? [] : [obstacles[next.kind]]),
@@ -83,6 +81,16 @@ function groupByCause(states: readonly NodeState[], observation: Observation): G
   const troubled = intact.filter((state) => outlastsInstance(state, observation));
   const unknown = intact.filter((state) => !troubled.includes(state) && mayBeServing(state, observation));
   return { out, unreadable, damaged, troubled, unknown };
+}
+
+/** Whether no member answers, and nothing in the cluster explains that. */
+function isCutOff(
+  { nodes }: Pick<Release, 'nodes'>,
+  { damaged, troubled, unknown }: Groups,
+  observation: Observation,
+): boolean {
+  const isExplained = damaged.length + troubled.length > 0 || isMajorityDown(nodes, observation);
+  return unknown.length > 0 && !isExplained && nodes.every(({ name }) => isSilent(name, observation));
 }
 
 const cutOff =

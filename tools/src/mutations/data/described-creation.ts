@@ -93,7 +93,7 @@ export const describedCreationInvariants: readonly DataInvariant[] = [
       {
         rule: 'an unfinished first start is unhealthy',
         file: `${source}/members/state.ts`,
-        find: '...unfinished, ',
+        find: 'unfinished ?? [], ',
         put: '',
         test: [creationTest, 'only if its first start is complete'],
       },

@@ -165,7 +165,7 @@ export const describedInvariants: readonly DataInvariant[] = [
       {
         rule: 'unknown downtime is refused at planning',
         file: `${operator}/rollout/plan-rollout.ts`,
-        find: 'refuseUnknownDowntime(seen.service, listStopped(planned, request), intent);',
+        find: 'refuseUnknownDowntime(seen.service, listStopped(planned, request), intent, target.status);',
         put: '',
         test: [`${operator}/rollout/accepted-downtime.test.ts`, 'the downtime of a node is unknown'],
       },

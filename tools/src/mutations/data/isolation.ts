@@ -130,8 +130,8 @@ export const isolationInvariants: readonly DataInvariant[] = [
       {
         rule: "a process outside the unit is not Kafka's server",
         file: `${descriptions}/kafka/call.sh`,
-        find: 'cgroup") || continue',
-        put: 'cgroup") || true',
+        find: 'cgroup" 2>/dev/null) || continue',
+        put: 'cgroup" 2>/dev/null) || true',
         test: [kafkaTests, 'is not the server'],
       },
       {

@@ -1,4 +1,4 @@
-import { dropFrames } from '../../guest/scripts/preamble.js';
+import { dropFrames, quoteFailure } from '../../guest/scripts/preamble.js';
 import { savedFilesName } from './node-files.js';
 import { resolvePath } from './resolve-path.js';
 
@@ -76,12 +76,12 @@ find_log() {
     \\( -path "*/$unit*" \${owner:+-o -uid $owner} \\) -newermt "@$(($(date +%s) - \${uptime%.*} + \${started:-0} / 1000000 - 2))" \\
     -printf '%T@ %p\\n' 2>/dev/null | sort -n | tail -n 1 | cut -d ' ' -f 2-
 }
-${dropFrames}read_journal() { journalctl -q -u "$unit.service" -n 100 -o cat --no-pager 2>/dev/null | drop_frames; }
-# Prints the unit's last log lines.
+${dropFrames}${quoteFailure}read_journal() { journalctl -q -u "$unit.service" -n 100 -o cat --no-pager 2>/dev/null | drop_frames; }
+# Prints the first error of the unit's current start. A log file does not show where that begins, so its last lines are printed.
 last_words() {
   ! is_dead || echo "$unit.service is active, but its process has exited."
   log_file=$(find_log)
-  [ -n "$log_file" ] || { read_journal | tail -n 8; return; }
+  [ -n "$log_file" ] || { read_current_start "$unit" | quote_failure; return; }
   echo "$log_file:"
   tail -n 200 "$log_file" | drop_frames | tail -n 6 | cut -c 1-220
   read_journal | tail -n 4

@@ -56,7 +56,7 @@ done
 [ "$(state_of moult-data)" != activating ] || answer again "$volume is still being checked"
 systemctl reset-failed moult-data.service 2>/dev/null || :
 systemctl start --no-block moult-data.service
-refuse_if_failed() { [ "$(state_of moult-data)" != failed ] || answer refused "$volume was not mounted: $(last_words moult-data)"; }
+refuse_if_failed() { [ "$(state_of moult-data)" != failed ] || answer refused "$volume was not mounted: $(journalctl --sync >/dev/null 2>&1; read_current_start moult-data | tail -n 3 | cut -c 1-500)"; }
 until mountpoint -q "$data"; do
   tries=$((tries + 1))
   refuse_if_failed

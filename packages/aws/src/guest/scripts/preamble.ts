@@ -29,23 +29,46 @@ export const dropFrames: string = `drop_frames() {
 }
 `.trimStart();
 
+/**
+ * Shell functions that read the log of a unit's current start, and reduce a log to at most three lines about its failure. These are its
+ * first error, the text that continues it, and the first fatal error if that is another one. Without an error, they are the last lines that
+ * are not informational. A line's first word for a level decides. Needs {@link dropFrames}.
+ */
+export const quoteFailure: string = `read_current_start() { # unit
+  invocation=$(systemctl show -p InvocationID "$1.service" | sed -n 's/^InvocationID=//p')
+  # Old versions of systemd have no invocations, and only systemd itself logs about a program that cannot be executed.
+  journalctl -q "_SYSTEMD_INVOCATION_ID=$invocation" -n 20000 -o cat --no-pager 2>/dev/null | grep -a . ||
+    journalctl -q -u "$1.service" -n 8 -o cat --no-pager 2>/dev/null
+}
+quote_failure() {
+  tr -d '\\000' | grep -aEv '^[[:space:]]+(at |[.][.][.] )' | awk '
+    function level_of(line,    word) {
+      line = " " tolower(line) " "
+      if (!match(line, /[^a-z0-9_.+-](trace|debug|info|inf|notice|warn|warning|error|err|fatal|ftl|panic|critical)[^a-z0-9_-]| log: |"s": ?"[diwef]/))
+        return ""
+      word = substr(line, RSTART, RLENGTH)
+      if (word ~ /fatal|ftl|panic|critical|"f$/) return "fatal"
+      return word ~ /err|"e$/ ? "error" : "routine"
+    }
+    { level = level_of($0) }
+    first == "" && (level == "error" || level == "fatal") { first = level; follows = NR + 1; print; next }
+    NR == follows && level == "" { print }
+    first == "error" && level == "fatal" { first = level; print }
+    first == "" && level != "routine" { last[++count] = $0; delete last[count - 20] }
+    END { if (first == "") for (i = count - 19; i <= count; i++) if (i in last) print last[i] }' |
+    drop_frames | tail -n 3 | sed -E '/.{300}/ { s/(.{300}).*/\\1/; s/[^ ]*$//; }'
+}
+`.trimStart();
+
 /** Shell functions shared by all mutating scripts: JSON output, and queries about systemd units. */
 export const preamble: string = `set -u
 data=${dataPath}
-${readFails}${dropFrames}answer() { # kind, because
+${readFails}${dropFrames}${quoteFailure}answer() { # kind, because
   jq -cn --arg kind "$1" --arg because "\${2:-}" '{kind: $kind} + (if $because == "" then {} else {because: $because} end)'
   exit 0
 }
 state_of() { systemctl show -p ActiveState --value "$1.service"; }
 is_stopped() { case $(state_of "$1") in inactive | failed) return 0 ;; esac; return 1; }
-# The unit's own last lines, because systemd adds several after them. Those of systemd are used only if the unit printed none.
-last_words() {
-  journalctl --sync >/dev/null 2>&1
-  invocation=$(systemctl show -p InvocationID --value "$1.service")
-  lines=$(journalctl -q "_SYSTEMD_INVOCATION_ID=$invocation" -n 300 -o cat --no-pager 2>/dev/null | drop_frames)
-  [ -n "$lines" ] || lines=$(journalctl -q -u "$1.service" -n 3 -o cat --no-pager 2>/dev/null | drop_frames)
-  printf '%s' "$lines" | tail -n 3 | cut -c 1-500
-}
 `.trimStart();
 
 /** Shell functions that read the instance metadata with IMDSv2. The token is passed on standard input, never as an argument. */

@@ -25,7 +25,7 @@ systemctl start --no-block "$service.service"
 tries=0
 until [ "$(state_of "$service")" = active ]; do
   tries=$((tries + 1))
-  [ "$(state_of "$service")" != failed ] || answer refused "$service did not start: $(last_words "$service")"
+  [ "$(state_of "$service")" != failed ] || answer refused "$service did not start: $(journalctl --sync >/dev/null 2>&1; read_current_start "$service" | quote_failure)"
   [ $tries -lt 100 ] || answer again "$service is still $(state_of "$service")"
   sleep 0.1
 done

@@ -1,5 +1,5 @@
 import { dataPath, volumeStatePath } from '../protocol.js';
-import { dropFrames, metadata, readFails } from './preamble.js';
+import { dropFrames, metadata, quoteFailure, readFails } from './preamble.js';
 
 /**
  * A script that prints a `GuestStatus`. The first query starts the image's self-test, which runs once per boot after the system is up; an
@@ -11,7 +11,7 @@ import { dropFrames, metadata, readFails } from './preamble.js';
 export const statusScript: string = `set -u
 service=$1
 data=${dataPath}
-${metadata}${readFails}${dropFrames}
+${metadata}${readFails}${dropFrames}${quoteFailure}
 unit=moult-boot-test
 of=test load= active= sub= changed=0 service_active= service_sub= restarts=0 user= result=
 while IFS='=' read -r key value; do
@@ -54,7 +54,7 @@ case $service_sub in
   auto-restart*)
     # Units restart after 2 s, so five restarts take longer than a brief AWS outage.
     if [ "$restarts" -ge 5 ]; then kind=failed; else kind=restarting; fi
-    log=$(journalctl -q -u "$service.service" -n 300 -o cat --no-pager 2>/dev/null | drop_frames | tail -n 8 | cut -c 1-1000 | jq -Rs .)
+    log=$(read_current_start "$service" | quote_failure | jq -Rs .)
     crash=$(printf ',"crash":{"kind":"%s","log":%s}' $kind "$log")
     ;;
 esac

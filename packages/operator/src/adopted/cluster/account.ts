@@ -7,6 +7,7 @@ import { chooseStateBucket, requireBucket } from '../../account/state-bucket.js'
 import { readSettings, withCloud, type CommandStart } from '../../account/command-setup.js';
 import { createHolderName } from '../../account/stale-lease.js';
 import type { ServiceEntry } from './services.js';
+import type { TimeLimit } from '../../rollout/time-limit.js';
 import { keepOutOfGit } from '../../rollout/local-files.js';
 import type { CommandProcess } from '../../messages/command-process.js';
 import { openClients, readAccountId } from '../../account/open-account.js';
@@ -29,6 +30,8 @@ export interface Account extends CommandProcess {
   readonly entries: Map<string, readonly Entry[]>;
   /** Overrides of the engine's settings. */
   readonly settings: Readonly<Record<string, unknown>>;
+  /** Set if the command must not wait long for members. */
+  readonly timeLimit?: TimeLimit;
   /** The `checks` setting of `moult.config.ts` (hooks, alarms, approval and maintenance windows), not yet validated. */
   readonly checks?: unknown;
   /** The cluster's name and environment in `moult.config.ts`, if it is defined there. */

@@ -13,7 +13,7 @@ export async function readArchiveStatus(session: MemberSession): Promise<Archive
   const { archive: settings, service } = session.release;
   const monitor = service.backup?.archive?.monitor;
   if (settings === undefined || monitor === undefined) return undefined;
-  const status = await withMemberScripts(session, readMs, (targets) =>
+  const reading = withMemberScripts(session, readMs, (targets) =>
     Promise.any(
       targets.map(async (target): Promise<ArchiveState> => {
         const state = monitor.parse(await runAsRoot(target, monitor.script));
@@ -21,7 +21,8 @@ export async function readArchiveStatus(session: MemberSession): Promise<Archive
         return state;
       }),
     ),
-  ).then(
+  );
+  const status = await (session.timeLimit?.limit(reading) ?? reading).then(
     (state) => judgeArchive(state, settings.baseBackupHours),
     (error: unknown) => unknownArchive(describeFailure(error)),
   );

@@ -15,6 +15,7 @@ import {
 import type { ClusterSummary } from '../../provisioned/rollout/summary.js';
 import { formatNodeHints } from '../../messages/ssh-command.js';
 import { printClusterStatus, type RunStatus } from '../../rollout/status.js';
+import { TimeLimit } from '../../rollout/time-limit.js';
 import type { OpenAdopted, OpenProvisioned } from '../command.js';
 import type { ClusterStatus, NodeStatus } from '../results.js';
 import { readEc2Warnings } from './ec2-status.js';
@@ -31,17 +32,21 @@ export type StatusResult = Omit<ClusterStatus, 'next'>;
 export async function runProvisioned(
   opened: OpenProvisioned<MemberSession>,
 ): Promise<WithStepTexts<RunStatus & { readonly cluster: ClusterSummary | null }> & StatusResult> {
-  const { definition, session } = opened;
+  const { definition } = opened;
+  const session = { ...opened.session, timeLimit: new TimeLimit() };
   const managed = await observeProvisioned(session);
   const describe: typeof managed.describe = async () => {
     const details = await managed.describe();
     const { cluster } = details;
     if (cluster === null) return details;
-    const nodes = cluster.nodes.flatMap(({ node, role }) => (role === 'silent' ? [] : node));
+    // The first node answers the checks that are about the whole cluster.
+    const nodes = cluster.nodes
+      .toSorted((one, other) => Number('problems' in one) - Number('problems' in other))
+      .flatMap(({ node, role }) => (role === 'silent' ? [] : node));
     const placed = cluster.nodes.filter(({ instance }) => instance !== 'none');
     const checks = [
       readEc2Warnings(session.clients.ec2Reads, placed, session.hints),
-      ...startProtectionChecks(opened, { stack: managed.stack, nodes }),
+      ...startProtectionChecks({ ...opened, session }, { stack: managed.stack, nodes }),
     ];
     const warnings = (await Promise.all(checks)).flat();
     for (const warning of warnings) session.say(`warning: ${warning}`);
@@ -80,8 +85,9 @@ function startProtectionChecks(
 
 /** Observes the cluster. */
 export function runAdopted(adopted: OpenAdopted): Promise<StatusResult> {
-  const { definition, account } = adopted;
-  return withManagedAdopted(adopted, {}, async (managed) => {
+  const { definition } = adopted;
+  const account = { ...adopted.account, timeLimit: new TimeLimit() };
+  return withManagedAdopted({ ...adopted, account }, {}, async (managed) => {
     const outdated = definition === null ? [] : await readOutdatedWorkflows(definition.invocation.folder);
     const placed = adopted.cluster.nodes.map((one) => ({ ...one, node: one.name }));
     for (const warning of [...outdated, ...(await readEc2Warnings(account.clients.ec2Reads, placed))])

@@ -22,6 +22,7 @@ import type { Plan } from '@moult/rolling-upgrade/internal';
 import type { ServiceDefinition, ClusterConnection } from '@moult/service';
 import { observerOf } from '../../rollout/members.js';
 import { DeadlineExtension, type ExtensiblePorts } from '../../rollout/observe-until-healthy.js';
+import type { TimeLimit } from '../../rollout/time-limit.js';
 import { provideSnapshotKey } from '../../rollout/snapshot-key.js';
 import { hostOf } from '../../account/host-of.js';
 import { MemberInspector, readKnownSecrets } from '../../rollout/diagnosis/member-inspector.js';
@@ -50,6 +51,8 @@ export interface ClusterTarget {
   readonly sshPools?: SshPools;
   /** The engine setting `memberMs`. A run uses that of its plan instead, or a raised one. */
   readonly memberMs?: number | undefined;
+  /** Limits the queries of observations. */
+  readonly timeLimit?: TimeLimit | undefined;
   /** The names that `--accept-loss` gives. */
   readonly acceptedLosses?: readonly string[] | undefined;
 }
@@ -173,7 +176,9 @@ export function openCluster(access: RunTarget): OpenCluster {
 
 /** Opens a cluster without a run, for observations and client requests. */
 export function openForObservation(route: ClusterTarget): ObservedCluster {
-  const { observer, reach, clock, deadlines, close } = connectCluster(route);
+  const { observer, reach: unlimited, clock, deadlines, close } = connectCluster(route);
+  const { timeLimit } = route;
+  const reach = timeLimit?.apply(unlimited, route.service) ?? unlimited;
   const { inspect } = new MemberInspector(route.service, reach);
   return {
     observationPorts: {
@@ -181,6 +186,7 @@ export function openForObservation(route: ClusterTarget): ObservedCluster {
       clock,
       deadlines,
       inspect,
+      timeLimit,
       driver: observerOf(route.service, reach, route.acceptedLosses),
     },
     reach,

@@ -63,5 +63,6 @@ export async function buildConnectionTarget(
     ...(sshPools === undefined ? {} : { sshPools }),
     memberMs: settingsSchema.safeParse(config.settings).data?.memberMs,
     acceptedLosses: session.acceptedLosses,
+    timeLimit: session.timeLimit,
   };
 }

@@ -54,7 +54,9 @@ export function repairAdvice(advised: Advised, stack: Stack, seen: Observation):
 /** The number of members that are down for a known cause. If they are the majority, the others cannot be serving. */
 function countFailed({ service }: Observation): number {
   return service.members.filter(
-    ({ answer }) => answer.kind === 'silent' && answer.problems?.some(({ kind }) => kind !== 'catching-up'),
+    ({ answer }) =>
+      answer.kind === 'silent' &&
+      answer.problems?.some(({ kind }) => !['catching-up', 'no-quorum'].includes(kind)),
   ).length;
 }
 
@@ -81,8 +83,8 @@ function listRemedies(
     if (problem === undefined || ['disk-full', 'unreachable'].includes(problem.kind)) return [];
     const advice = adviseOnProblem(hints, member.node, problem);
     const isSymptom =
-      member.answer.kind === 'answered' &&
-      (advice.cure === 'wait' || problem.kind === 'blocked' || problem.kind === 'unknown') &&
+      (member.answer.kind === 'answered' || problem.kind === 'no-quorum') &&
+      (advice.cure === 'wait' || ['blocked', 'unknown'].includes(problem.kind)) &&
       problem.remedy === undefined;
     if (isSymptom && !hasQuorum) return [];
     // With no other problem in the cluster, only the member's image can have kept it from counting as damaged.

@@ -130,6 +130,7 @@ export function stackTarget(session: CommandSession, stack: TargetStack): Target
       }));
       return runOrigin(plan, running, last);
     },
+    status: hints.other('status'),
     deployment: createStackDeployment(session, stack),
   };
 }

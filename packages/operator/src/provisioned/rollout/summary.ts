@@ -107,9 +107,14 @@ function noLeadership({ service }: Observation): string {
   const isShutOut = service.members.some(
     ({ answer }) => answer.kind === 'silent' && answer.heard === 'no-rights',
   );
-  return isShutOut
-    ? 'members answer, but refuse requests: a token or a login is missing or wrong'
+  if (isShutOut) return 'members answer, but refuse requests: a token or a login is missing or wrong';
+  return service.members.some(({ answer }) => lacksQuorum(answer.problems))
+    ? 'the running members have no quorum'
     : 'no member answers';
+}
+
+function lacksQuorum(problems: NodeLine['problems'] = []): boolean {
+  return problems[0]?.kind === 'no-quorum';
 }
 
 /** Settings, alarms and learners that block a rollout. */
@@ -206,6 +211,7 @@ export function saySummary(output: AccountSession, summary: ClusterSummary): voi
 
 function describeRole(role: NodeLine['role'], problems: NodeLine['problems'], roles: RoleNames): string {
   if (role === 'not a voter' && problems === undefined) return role;
+  if (role === 'silent' && lacksQuorum(problems)) return 'no quorum';
   return `${role === 'leader' && problems !== undefined ? 'unhealthy ' : ''}${nameRole(role, roles)}`;
 }
 

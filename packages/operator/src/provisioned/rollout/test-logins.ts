@@ -2,6 +2,7 @@ import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { StoredLogin } from '@moult/service';
 import { readUnfinished } from '../../state/unfinished.js';
 import { observeUntilHealthy } from '../../rollout/observe-until-healthy.js';
+import type { TimeLimit } from '../../rollout/time-limit.js';
 import { nodesOf } from '../engine/release-of.js';
 import { openObservedCluster } from './open-run.js';
 import { assignCommand } from '../session/admit-session.js';
@@ -29,12 +30,21 @@ export async function testLogins(
   const nodes = omitNewNodes(stack).nodes.map(({ name }) => name);
   await using opened = await openObservedCluster(session, stack);
   const logins = await support.list(accessContext(secretsOf(session), stack, opened.reach, session.now()));
-  return await Promise.all(logins.filter(isWanted).map((login) => testLogin(login, nodes)));
+  return await Promise.all(
+    logins.filter(isWanted).map((login) => testLogin(login, nodes, session.timeLimit)),
+  );
 }
 
 /** Safety rule: a verdict needs a majority, because a single member may lag or have no data. A member that fails to respond has no say. */
-async function testLogin(login: StoredLogin, nodes: readonly string[]): Promise<TestedLogin> {
-  const answers = await Promise.all(nodes.map((node) => login.isAccepted(node).catch(() => null)));
+async function testLogin(
+  login: StoredLogin,
+  nodes: readonly string[],
+  timeLimit?: TimeLimit,
+): Promise<TestedLogin> {
+  // A member that hangs must leave time for the checks that follow.
+  const test = (node: string): Promise<boolean | null> =>
+    timeLimit?.limit(login.isAccepted(node), timeLimit.remainingMs() / 2) ?? login.isAccepted(node);
+  const answers = await Promise.all(nodes.map((node) => test(node).catch(() => null)));
   const accepting = nodes.filter((_, at) => answers[at] === true);
   const rejecting = nodes.filter((_, at) => answers[at] === false);
   const { user, parameter, neededFor } = login;

@@ -14,6 +14,7 @@ import { readStackState, type StackState } from './stack-state.js';
 import type { ChosenImage } from './choose-image.js';
 import type { InstanceTypeFacts } from './instance-type.js';
 import { type ClusterId, type ClusterStores, type SecretStores, secretStores } from './cluster-stores.js';
+import type { TimeLimit } from '../../rollout/time-limit.js';
 import type { Runner } from '../../rollout/managed-cluster.js';
 import type { Reporter, CommandProcess } from '../../messages/command-process.js';
 
@@ -50,6 +51,8 @@ export interface MemberSession extends AccountSession, CommandProcess {
   readonly login: () => Promise<SshAuth>;
   /** SSH sessions shared by the whole command. If omitted, each opened cluster has its own. */
   readonly sshPools?: SshPools | undefined;
+  /** Set if the command must not wait long for members. */
+  readonly timeLimit?: TimeLimit;
   /** The names of the state that the operator has accepted to lose, with `--accept-loss`. */
   readonly acceptedLosses?: readonly string[] | undefined;
 }

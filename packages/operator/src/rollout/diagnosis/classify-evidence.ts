@@ -1,5 +1,6 @@
 import { describeStall, type MemberProblem } from '@moult/rolling-upgrade/internal';
 import { type LogSignature, redactLog, type UnitDiagnostics } from '@moult/service';
+import { findCause } from './find-cause.js';
 import { longestStartSeconds, type UnitEvidence } from './unit-evidence.js';
 
 /** Errors of the operating system. Safety rule: they precede a service's own signatures, because services also report them as corruption. */
@@ -40,12 +41,11 @@ export function classifyEvidence(
   if (stalledSeconds > 0) return describeStall({ seconds: stalledSeconds });
   const { ready, error, quote = (line: string): string => line } = diagnostics;
   const lines = evidence.lines.slice(evidence.lines.findLastIndex((line) => ready?.test(line)) + 1);
-  const lastError = lines.findLast((line) => error.test(line)) ?? (state === 'failing' ? lastLine : '');
-  const withQuote = (problem: MemberProblem, line: string): MemberProblem =>
-    line === ''
-      ? problem
-      : { ...problem, message: `${problem.message}: "${redactLog(quote(line), secrets)}"` };
-  const ofCrash = state === 'failing' ? lastError : '';
+  const withQuote = (problem: MemberProblem, quoted: readonly string[]): MemberProblem => {
+    const text = quoted.map((line) => redactLog(quote(line), secrets)).join(' … ');
+    return text === '' ? problem : { ...problem, message: `${problem.message}: "${text}"` };
+  };
+  const ofCrash = state === 'failing' ? (findCause(lines, error) ?? omitInformational(lastLine)) : [];
   // Safety rule: a full disk comes first, because a file that could not be written looks damaged.
   const fullDisk = findFullDisk(evidence, lines);
   if (fullDisk !== null) return withQuote(fullDisk, ofCrash);
@@ -54,9 +54,36 @@ export function classifyEvidence(
     const problem = describeState(evidence, diagnostics);
     return problem && withQuote(problem, ofCrash);
   }
-  const { pattern, alsoWhile: _, ...problem } = signature;
-  const matched = lines.findLast((line) => pattern.test(line)) ?? '';
-  return withQuote(problem, problem.kind === 'crashing' && lastError !== '' ? lastError : matched);
+  const { pattern: _, alsoWhile: __, ...problem } = signature;
+  return withQuote(problem, selectQuote(signature, { state, lines }, error));
+}
+
+/** The lines to quote for a signature. An error of the system is a cause, whereas a service's own report of a crash is only its result. */
+function selectQuote(
+  signature: LogSignature,
+  { state, lines }: Pick<UnitEvidence, 'lines' | 'state'>,
+  error: RegExp,
+): readonly string[] {
+  const { pattern, kind } = signature;
+  const matching = lines.filter((line) => pattern.test(line));
+  const matched = state === 'failing' ? matching.slice(0, 1) : matching.slice(-1);
+  if (kind !== 'crashing' || systemErrors.includes(signature)) return matched;
+  return findCause(state === 'failing' ? lines : selectLatestStart(lines, pattern, error), error) ?? matched;
+}
+
+/**
+ * A unit may keep running and restart its server itself. The server's latest start then follows the previous report of a failure. Without
+ * one, only the last error is known to belong to it.
+ */
+function selectLatestStart(lines: readonly string[], failure: RegExp, error: RegExp): readonly string[] {
+  const untilError = lines.slice(0, lines.findLastIndex((line) => error.test(line)) + 1);
+  const previous = untilError.slice(0, -1).findLastIndex((line) => failure.test(line));
+  return untilError.slice(previous === -1 ? -1 : previous + 1);
+}
+
+/** A process that was killed has logged no error, and its last line says nothing about the cause if it is routine. */
+function omitInformational(line: string): readonly string[] {
+  return /\b(INFO|DEBUG|TRACE)\b|\bLOG: |"level":"(info|debug)"|"s":"[ID]/.test(line) ? [] : [line];
 }
 
 /** The problem of a unit that has started recently, and has not yet reported that it works. Null otherwise. Pure. */

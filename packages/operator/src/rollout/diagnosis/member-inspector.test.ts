@@ -84,13 +84,19 @@ test.each<[string, Partial<UnitEvidence>, string | undefined]>([
 });
 
 test.each<[Partial<UnitEvidence>, string]>([
-  [{ lines: ['[ERROR] first', '[ERROR] bad a-stored-value'], lastLine: 'bye' }, 'bad (redacted)'],
+  [{ lines: ['[ERROR] bad a-stored-value', '[ERROR] shutting down'], lastLine: 'bye' }, 'bad (redacted)'],
+  [{ lines: ['[ERROR] no leader', '[ERROR] retrying', 'panic: nil map'] }, 'no leader … panic: nil map'],
   [{ lines: [], lastLine: 'the tag is missing' }, 'the tag is missing'],
-])('the last error of an unknown crash is quoted without secrets', async (evidence, quote) => {
+])('the first error of an unknown crash is quoted without secrets', async (evidence, quote) => {
   expect(readProblem(await createInspector(evidence).inspect(seen, ['kv-1']))).toEqual({
     kind: 'crashing',
     message: `consul keeps failing: "${quote}"`,
   });
+});
+
+test('a routine last line is not quoted as the cause', async () => {
+  const inspector = createInspector({ lines: [], lastLine: '[INFO] agent: loaded' });
+  expect(readProblem(await inspector.inspect(seen, ['kv-1']))?.message).toBe('consul keeps failing');
 });
 
 test('a run learns the cause in the background, and forgets it once the member is healthy', async () => {

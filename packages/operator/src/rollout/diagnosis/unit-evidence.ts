@@ -10,7 +10,10 @@ export interface UnitEvidence {
   readonly ageSeconds: number;
   /** The unit's result according to systemd, such as `oom-kill`. */
   readonly result: string;
-  /** The relevant lines of one attempt: the last failed one if the unit is failing, and otherwise the latest. */
+  /**
+   * The relevant lines of one attempt: the last failed one if the unit is failing, and otherwise the latest. Lines before its ready line are
+   * left out.
+   */
   readonly lines: readonly string[];
   /** The last line of that attempt. */
   readonly lastLine: string;
@@ -20,7 +23,7 @@ export interface UnitEvidence {
   readonly isNearlyFull: boolean;
   /** How long the data volume has stalled. 0 if it has not, or if the image does not test it. */
   readonly stalledSeconds: number;
-  /** Whether a recently started attempt has ever reported that it works. Later lines may have displaced that one from `lines`. */
+  /** Whether a recently started attempt has ever reported that it works. */
   readonly wasReady: boolean;
 }
 
@@ -54,14 +57,18 @@ list_attempts() {
   journalctl -q -b -n "$1" -o export --output-fields=_SYSTEMD_INVOCATION_ID "_SYSTEMD_UNIT=$unit" |
     awk -F = '$1 == "__REALTIME_TIMESTAMP" { at = substr($2, 1, 10) } $1 == "_SYSTEMD_INVOCATION_ID" && !seen[$2]++ { print $2, at }'
 }
-# A unit in a restart loop spends most of its time starting. Prints the previous attempt if it was short, and this one has not far outlived it.
+# A unit in a restart loop spends most of its time starting. Prints the previous attempt if this one has not far outlived it.
+# Safety rule: two attempts in a row must have been short, so that the long recovery from one crash does not count as a loop.
 find_failed_attempt() {
   [ "$restarts" -ge 2 ] || return 0
   list_attempts 5000 | awk -v current="$attempt" -v now="$(date +%s)" '
     BEGIN { ended = now }
     $1 == current { ended = $2; exit }
-    { previous = $1; began = $2; count++ }
-    END { lived = ended - began; if (count >= 2 && lived <= 900 && now - ended <= 2 * lived + 10) print previous }'
+    { previous = $1; earlier = began; began = $2; count++ }
+    END {
+      lived = ended - began
+      if (count >= 2 && lived <= 900 && began - earlier <= 900 && now - ended <= 2 * lived + 10) print previous
+    }'
 }
 case $(show ActiveState)/$(show SubState) in
   */auto-restart*) state=failing ;;
@@ -86,7 +93,14 @@ if mountpoint -q ${dataPath} && df --output=size,avail ${dataPath} | awk 'NR == 
 stalled=$(cat ${volumeStatePath}/stalled 2>/dev/null || echo 0)
 ready=false
 if [ -n "$3" ] && [ "$age" -le ${String(longestStartSeconds)} ] && log all | grep -aqP -e "$3"; then ready=true; fi
-log 5000 | cut -c 1-1000 | grep -aiP -e "$2" | tail -n 40 |
+# The cause of a failure is among its first errors, and the state of any other unit among its last.
+if [ $state = failing ]; then window=100000 first=20; else window=5000 first=0; fi
+relevant=$(log $window | cut -c 1-1000 | grep -aiP -e "$2" | tr -d '\\000')
+ready_at=
+[ -z "$3" ] || ready_at=$(printf '%s\\n' "$relevant" | grep -anP -e "$3" | tail -n 1 | cut -d : -f 1)
+printf '%s' "$relevant" | tail -n "+$((\${ready_at:-0} + 1))" |
+  awk -v first=$first 'NR <= first { print; next } { last[NR] = $0; delete last[NR - 40] }
+    END { for (i = NR - 39; i <= NR; i++) if (i in last) print last[i] }' |
   jq -Rnc --arg state $state --argjson age "$age" --arg last "$(log 1 | cut -c 1-1000)" --arg result "$(show Result)" \\
     --argjson nearly_full $nearly_full --argjson stalled "$stalled" --argjson ready $ready \\
     '{ state: $state, ageSeconds: $age, result: $result, lines: [inputs], lastLine: $last, full: $ARGS.positional, isNearlyFull: $nearly_full,

@@ -4,6 +4,7 @@ import { holds, no, notApplicable, notYet, type Verdict } from '../../journal/ve
 import { isDown } from '../../model/down.js';
 import { describeDowntime } from '../../model/downtime.js';
 import { answerOf } from '../../model/health.js';
+import { byNode } from '../../model/index-of.js';
 import type { MemberAnswer } from '../../model/observation.js';
 import type { Plan } from '../../plan/plan.js';
 import { rootGuest } from '../root-site.js';
@@ -16,6 +17,10 @@ export function safeToStop(here: NodeSite): Verdict {
   const on = 'safe-to-stop';
   const { plan, observation, subject } = here;
   if (plan.service.checksStop !== true) return notApplicable(on);
+  // Safety rule: a crashing member may still hold data up between its crashes, so its peers' objection counts even while it is down.
+  const objections = findPeerVerdict(here) ?? [];
+  if (objections.length > 0)
+    return notYet(on, `${subject} is not safe to stop: ${objections.join('; ')}${hint}`);
   if (isAlreadyDown(here)) return holds(on, 'the member is down already');
   const answer = answerOf(observation, subject, plan.settings.freshMs);
   if (answer === null)
@@ -47,9 +52,17 @@ export function callsInEffect({ progress }: Situation): Verdict {
     : notApplicable('calls-sent');
 }
 
+/** The reasons why a member that keeps crashing must not stop, according to a healthy one. Undefined if none has checked that. */
+function findPeerVerdict({ plan, observation, subject }: NodeSite): readonly string[] | undefined {
+  const member = byNode(observation.service.members).get(subject);
+  if (member?.answer.kind !== 'silent' || observation.at - member.at > plan.settings.freshMs)
+    return undefined;
+  return member.answer.stopBlockers;
+}
+
 /** Whether the instance, EC2 or the other members show that a member is down. Safety rule: an SSH timeout does not. */
 export function isAlreadyDown(here: NodeSite): boolean {
-  if (isOutsideCluster(here)) return true;
+  if (isOutsideCluster(here) || findPeerVerdict(here)?.length === 0) return true;
   if (answerOf(here.observation, here.subject, here.plan.settings.freshMs) !== null) return false;
   if (here.plan.strategy !== 'replace-root-volume')
     return isDown(here.observation, here.subject, here.replacement);

@@ -1,0 +1,73 @@
+import { defaultMemberMs } from '@moult/member-probe/internal';
+import type { Observation } from '@moult/rolling-upgrade/internal';
+import type { ClusterConnection, MemberTiming, ServiceDefinition } from '@moult/service';
+import { emptyObservation } from './members.js';
+
+/**
+ * The time beyond one `memberMs` (ms) by which the members must be observed, and by which all further queries must end. The rest of the
+ * promised 15 s is for the start of the process and for AWS.
+ */
+const observationMs = 7_000;
+const totalMs = 11_000;
+
+/** The round trips that each of these two stages adds at a distance: an SSH login, and several queries in sequence. */
+const stageRoundTrips = 48;
+
+/**
+ * Limits the time that `status` waits for members, however many are down. It counts from the first connection. Once all members have
+ * proved healthy, the remaining checks keep their own deadlines, because a large archive may need longer.
+ */
+export class TimeLimit {
+  #timing: Pick<MemberTiming, 'roundTripMs'> = {};
+  /** When one `memberMs` has passed. */
+  #memberEndsAt = Infinity;
+  #stage: 'observing' | 'checking' | 'lifted' = 'observing';
+  #observation: Promise<Observation> | undefined;
+
+  /** The time (ms) until the end of the current stage. */
+  readonly remainingMs = (): number => {
+    if (this.#stage === 'lifted') return Infinity;
+    const travelMs = stageRoundTrips * (this.#timing.roundTripMs?.() ?? 0);
+    const extraMs = this.#stage === 'observing' ? observationMs + travelMs : totalMs + 2 * travelMs;
+    return Math.max(0, this.#memberEndsAt + extraMs - Date.now());
+  };
+
+  /** Returns a connection whose queries and scripts end with the limit. The first call starts the limit. */
+  apply(connection: ClusterConnection, service: Pick<ServiceDefinition, 'rules'>): ClusterConnection {
+    if (this.#memberEndsAt === Infinity) {
+      const { queryMs = defaultMemberMs } = service.rules(emptyObservation, '').traits;
+      this.#memberEndsAt = Date.now() + (connection.memberMs ?? queryMs);
+      this.#timing = connection;
+    }
+    const { run } = connection;
+    const limited = { ...connection, remainingMs: this.remainingMs };
+    if (run === undefined) return limited;
+    return {
+      ...limited,
+      run: (node, script) => {
+        const deadlineMs = Math.max(1, Math.min(script.deadlineMs, this.remainingMs()));
+        return this.limit(run(node, { ...script, deadlineMs }));
+      },
+    };
+  }
+
+  /** Waits for `work`, by default until the end of the current stage. Then it rejects, and abandons the work. */
+  async limit<Value>(work: Promise<Value>, limitMs: number = this.remainingMs()): Promise<Value> {
+    if (limitMs === Infinity) return work;
+    const { promise: expiry, reject } = Promise.withResolvers<never>();
+    const timer = setTimeout(() => reject(new Error("no answer within this command's time limit")), limitMs);
+    return Promise.race([work, expiry]).finally(() => clearTimeout(timer));
+  }
+
+  /** Ends the stage of the observation. */
+  beginChecks({ service }: Observation): void {
+    const isHealthy = service.members.every(({ answer }) => answer.kind === 'answered' && answer.healthy);
+    this.#stage = isHealthy ? 'lifted' : 'checking';
+  }
+
+  /** Makes only the first observation, and gives its result to later callers, which would wait for the same members again. */
+  observeOnce(observe: () => Promise<Observation>): Promise<Observation> {
+    this.#observation ??= observe();
+    return this.#observation;
+  }
+}

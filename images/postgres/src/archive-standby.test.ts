@@ -61,6 +61,20 @@ test('a primary that hangs delays only one call, and for seconds', () => {
   expect([node.read('queries'), node.read('calls')]).toEqual(['\n', null]);
 });
 
+test.each([
+  [1, 'the archive lacks'],
+  [39, 'cannot fetch'],
+  [124, 'cannot fetch'],
+])('after the status %i of pgBackRest, the log says: %s', (status, words) => {
+  using node = createStandby();
+  node.write('lib/pgbackrest', `#!/bin/sh\nexit ${String(status)}\n`);
+  const name = nameSegment(4, 40);
+  expect(node.run(`cd ${node.path(data)}; $archive fetch ${name} pg_wal/RECOVERYXLOG`)).toEqual({
+    status: 1,
+    said: `archive: ${words} ${name}\n`,
+  });
+});
+
 test('a failing archive never stops the standby, and is tried again later', () => {
   using node = createStandby();
   node.write('s3-down');

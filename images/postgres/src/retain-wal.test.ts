@@ -18,6 +18,9 @@ const usual = {
   position: 'F/0',
   settings,
   streaming: ['pg-2'],
+  receiving: ['pg-2'],
+  current_file: '000000020000000F00000000',
+  oldest_segment: '0000000E00000010',
   slots: {},
   pinned: 0,
 };
@@ -28,8 +31,8 @@ const withSize = (size: string | null, record?: object | null) => ({
 });
 const raisedTo = (raised: number) => withSize(`${String(raised)}MB`, { before: '256MB', least: 256, raised });
 
-/** Runs one round of the program with fake clients. Returns its patch for Patroni, and the statements that change something. */
-function runRound(facts: object, config: object = withSize('256MB'), absentSeconds = 60) {
+/** Runs one round of the program with fake clients. Returns its patch for Patroni, the statements that change something, and its report. */
+function runRound(facts: object, config: object = withSize('256MB'), absentSeconds = 60, needed = {}) {
   const cwd = mkdtempSync(join(tmpdir(), 'moult-retention-'));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
   const members = ['pg-1', 'pg-2', 'pg-3'].map((name) => ({ name }));
@@ -39,6 +42,7 @@ function runRound(facts: object, config: object = withSize('256MB'), absentSecon
     curl: `#!/bin/sh\nfor word; do case $word in {*) echo "$word" >patch ;; esac; done; echo '${JSON.stringify(config)}'`,
     patch: 'null',
     advanced: '',
+    'absent.json': JSON.stringify({ needed }),
     'patroni.json': JSON.stringify({
       name: 'pg-1',
       etcd3: { cacert: '', cert: '', key: '' },
@@ -53,7 +57,8 @@ own['retain_wal'](own['Member']('patroni.json'), time.monotonic() - ${String(abs
   const env = { PATH: `${cwd}:${process.env['PATH'] ?? ''}` };
   expect(spawnSync('python3', ['-c', code], { cwd, env, encoding: 'utf8' }).stderr).toBe('');
   const read = (name: string): string => readFileSync(join(cwd, name), 'utf8');
-  return { patch: JSON.parse(read('patch')) as unknown, advanced: read('advanced') };
+  const parse = (name: string): unknown => JSON.parse(read(name));
+  return { patch: parse('patch'), advanced: read('advanced'), report: parse('absent.json') };
 }
 
 test('the primary retains more WAL for an absent member than a slot would, while its volume stays roomy', () => {
@@ -113,4 +118,23 @@ test('a checkpoint removes the WAL that a filling volume no longer retains', () 
   const filling = { free: 9_000, wal: 60_000, settings: { ...settings, wal_keep_size: 40_000 } };
   const runWith = (facts: object) => runRound({ ...filling, ...facts }, raisedTo(40_000)).advanced;
   expect([{}, { free: 11_000 }, { pinned: 50_000 }].map(runWith)).toEqual(['checkpoint\n', '', '']);
+});
+
+const readReport = (facts: object, file?: string) =>
+  runRound(facts, undefined, undefined, file === undefined ? {} : { 'pg-3': file }).report;
+const [kept, removed] = ['000000020000000E00000010', '000000020000000E0000000F'];
+
+test('an absent member is stranded only once the file from the start of its absence is removed', () => {
+  expect(readReport({})).toEqual({ needed: { 'pg-3': usual.current_file }, stranded: [] });
+  expect(readReport({}, kept)).toEqual({ needed: { 'pg-3': kept }, stranded: [] });
+  expect(readReport({}, removed)).toEqual({ needed: { 'pg-3': removed }, stranded: ['pg-3'] });
+});
+
+test.each([
+  ['it catches up', { receiving: ['pg-2', 'pg-3'] }],
+  ['there is an archive', { has_archive: true }],
+  ['this member is a standby', { is_primary: false, current_file: null }],
+  ['the timeline has changed', { current_file: '000000040000000F00000000' }],
+])('no member is stranded if %s', (_, facts) => {
+  expect(readReport(facts, removed)).toMatchObject({ stranded: [] });
 });

@@ -55,5 +55,8 @@ EOF
   [ "$stanza" = "$(read_stanza "$PWD")" ] || pause_fetching || return 1
   printf '%s\n' "$answer" | sed 1d | is_in_history "$1" "$current" || return 1
   [ "$is_kept" = f ] && [ "$(number_segment "$1")" -lt "$(number_segment "$current")" ] || pause_fetching || return 1
-  timeout --foreground 10 "$lib/pgbackrest" --stanza="$stanza" --pg1-path="$PWD" --no-archive-async archive-get "$1" "$2" || pause_fetching
+  timeout --foreground 10 "$lib/pgbackrest" --stanza="$stanza" --pg1-path="$PWD" --no-archive-async archive-get "$1" "$2" && return 0
+  # Moult's diagnosis reads these lines. pgBackRest exits with 1 only if it has read the archive, and the file is not there.
+  if [ $? = 1 ]; then echo "archive: the archive lacks $1" >&2; else echo "archive: cannot fetch $1" >&2; fi
+  pause_fetching
 }

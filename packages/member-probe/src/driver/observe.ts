@@ -12,8 +12,8 @@ import type { DriverContext } from './options.js';
 type Context<Client> = Pick<DriverContext<Client>, 'callMs' | 'connect' | 'now' | 'questionMs'>;
 
 /**
- * Queries all nodes in parallel and reports each one. An unreachable member is reported as `silent`, never omitted or inferred from its
- * peers.
+ * Queries all nodes in parallel and reports each one. An unreachable member is reported as `silent`, never omitted or
+ * taken for healthy on its peers' word.
  */
 export async function observe<Client, Facts extends Answered, Sentinels>(
   context: Context<Client>,
@@ -30,12 +30,16 @@ export async function observe<Client, Facts extends Answered, Sentinels>(
     { maxLag },
   );
   const at = Math.min(context.now(), ...members.map((member) => member.at));
-  const { answerOf, ...cluster } = await observer.assess({ at, members });
+  const { answerOf, listProblemsOfAbsent, ...cluster } = await observer.assess({ at, members });
+  const explainSilence = (node: string, silence: MemberSilence): MemberSilence => {
+    const problems = listProblemsOfAbsent?.(node) ?? [];
+    return problems.length === 0 ? silence : { ...silence, problems };
+  };
   return {
     members: members.map((member, index) => ({
       node: member.label,
       at: member.at,
-      answer: 'sentinels' in member ? answerOf(member, index) : member.answer,
+      answer: 'sentinels' in member ? answerOf(member, index) : explainSilence(member.label, member.answer),
     })),
     ...cluster,
   };

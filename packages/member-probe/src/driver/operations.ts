@@ -1,5 +1,11 @@
 import type { MemberAnswer } from '@moult/rolling-upgrade';
-import type { ImageCheck, MemberSilence, Outcome, ObservedService } from '@moult/rolling-upgrade/internal';
+import type {
+  ImageCheck,
+  MemberProblem,
+  MemberSilence,
+  Outcome,
+  ObservedService,
+} from '@moult/rolling-upgrade/internal';
 import type { MemberRefused, Silence } from '../ask/errors.js';
 import type { CallOptions } from '../ask/within-deadline.js';
 import type { Answered } from '../health/judge-report.js';
@@ -36,6 +42,8 @@ export type QueriedMember<Client, Facts, Sentinels> =
 interface Assessment<Member> extends Omit<ObservedService, 'members'> {
   /** Called only for members that responded. `index` is the member's position in the observation. */
   readonly answerOf: (member: Member, index: number) => MemberAnswer | MemberSilence;
+  /** The problems that the other members prove of one that did not respond. Omit if they cannot. */
+  readonly listProblemsOfAbsent?: (node: string) => readonly MemberProblem[];
 }
 
 /** How members are observed. */

@@ -37,6 +37,20 @@ describe('Patroni', () => {
     expect(asked).toMatchObject([{ path: '/restart', body: '{"timeout":900}' }]);
   });
 
+  it('reports the limits that a pending restart would lower', async () => {
+    const { client } = patroni(200, {
+      state: 'running',
+      patroni: { name: 'pg-1', scope: 'shop', version: '4.1.5' },
+      pending_restart: true,
+      pending_restart_reason: {
+        max_prepared_transactions: { old_value: '10', new_value: '0' },
+        max_connections: { old_value: '100', new_value: '200' },
+        wal_level: { old_value: 'logical', new_value: 'replica' },
+      },
+    });
+    expect((await client.patroni()).fallingLimits).toEqual({ max_prepared_transactions: 10 });
+  });
+
   it('responses of versions 3 and 4 are parsed', async () => {
     const own = { name: 'pg-1', scope: 'shop', version: '4.0.7' };
     const { client } = patroni(200, { state: 'running', role: 'primary', pause: true, patroni: own });

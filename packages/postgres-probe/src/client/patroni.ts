@@ -32,6 +32,8 @@ export interface PatroniStatus {
   readonly failsafe?: true;
   /** The settings whose new value needs a PostgreSQL restart; before Patroni 4 the list is empty. Omitted if no restart is pending. */
   readonly pendingRestart?: readonly string[];
+  /** The current value of each limit among them that a restart would lower. Omitted if there is none. */
+  readonly fallingLimits?: Readonly<Record<string, number>>;
 }
 
 const own: z.ZodType<PatroniStatus> = z
@@ -54,8 +56,21 @@ const own: z.ZodType<PatroniStatus> = z
     ...(said.failsafe_mode_is_active === true && { failsafe: true as const }),
     ...(said.pending_restart === true && {
       pendingRestart: Object.keys(said.pending_restart_reason ?? {}).sort(),
+      ...findFallingLimits(said.pending_restart_reason ?? {}),
     }),
   }));
+
+const pendingChange = z.object({ old_value: z.coerce.number(), new_value: z.coerce.number() });
+
+function findFallingLimits(reasons: Readonly<Record<string, unknown>>): Pick<PatroniStatus, 'fallingLimits'> {
+  const falling = Object.entries(reasons).flatMap(([name, reason]) => {
+    const change = name.startsWith('max_') ? pendingChange.safeParse(reason).data : undefined;
+    return change !== undefined && change.new_value < change.old_value
+      ? [[name, change.old_value] as const]
+      : [];
+  });
+  return falling.length === 0 ? {} : { fallingLimits: Object.fromEntries(falling) };
+}
 
 /** An entry of Patroni's cluster-wide member list. */
 export interface ListedMember {

@@ -41,6 +41,11 @@ export interface DatabaseStatus {
   }[];
   /** The physical replication slots. `wal` is `lost` if a slot's WAL has been removed. */
   readonly slots: readonly { readonly name: string; readonly wal: string | null }[];
+  /** Whether `archive_mode` is on, and whether a `restore_command` is set. Omitted if unknown. */
+  readonly archivesWal?: boolean;
+  readonly restoresWal?: boolean;
+  /** On a primary, the absent members whose WAL it has removed without an archive. Older images do not report them. */
+  readonly stranded?: readonly string[];
   /** The names of the logical replication slots, except temporary ones. Omitted if unknown. */
   readonly logicalSlots?: readonly string[];
   /** The databases whose recorded collation version, of the database or of collations that columns use, differs from this member's. */
@@ -94,6 +99,8 @@ const status: z.ZodType<Omit<DatabaseStatus, 'history' | 'kept'>> = z.object({
     .nullable(),
   standbys: z.array(z.object({ name: z.string(), state: text, sync: text })),
   slots: z.array(z.object({ name: z.string(), wal: text })),
+  archivesWal: z.boolean().exactOptional(),
+  restoresWal: z.boolean().exactOptional(),
   logicalSlots: z.array(z.string()),
   outputPlugins: z
     .string()
@@ -139,6 +146,8 @@ select json_build_object(
       'name', application_name, 'state', state, 'sync', sync_state)), '[]') from pg_stat_replication),
   'slots', (select coalesce(json_agg(json_build_object('name', slot_name, 'wal', wal_status)), '[]')
     from pg_replication_slots where slot_type = 'physical'),
+  'archivesWal', current_setting('archive_mode') <> 'off',
+  'restoresWal', exists (select from pg_settings where name = 'restore_command' and setting <> ''),
   'logicalSlots', (select coalesce(json_agg(slot_name), '[]')
     from pg_replication_slots where slot_type = 'logical' and not temporary),
   'outputPlugins', (select setting from pg_settings where name = 'output_plugin_libraries'),
@@ -168,8 +177,8 @@ export async function readStatus({ query }: Session, { asked }: SessionOptions):
   const timeline = said.receiver?.timeline ?? said.timeline;
   const history = await readHistory(query, timeline);
   const kept = await readKept(query);
-  const backup = await readArchiveReports(query);
-  return { ...said, timeline, history, ...backup, ...(kept.length === 0 ? {} : { kept }) };
+  const reports = await readImageReports(query);
+  return { ...said, timeline, history, ...reports, ...(kept.length === 0 ? {} : { kept }) };
 }
 
 /**
@@ -194,16 +203,21 @@ async function readKept(query: Session['query']): Promise<readonly number[]> {
 
 const reportsQuery = `select json_strip_nulls(json_build_object(
   'failedBackup', pg_read_file('/run/postgres-archive/work/problem', 0, 500, true),
-  'deniedArchive', pg_read_file('/run/postgres-archive/work/denied', 0, 500, true))) as reports`;
+  'deniedArchive', pg_read_file('/run/postgres-archive/work/denied', 0, 500, true),
+  'stranded', pg_read_file('/run/postgres-retention/absent.json', 0, 100000, true)::json -> 'stranded')) as reports`;
 
 const reportsRow = z.object({
-  reports: z.object({ failedBackup: z.string().exactOptional(), deniedArchive: z.string().exactOptional() }),
+  reports: z.object({
+    failedBackup: z.string().exactOptional(),
+    deniedArchive: z.string().exactOptional(),
+    stranded: z.array(z.string()).exactOptional(),
+  }),
 });
 
-/** Reads the image's reports about the archive. It is a query of its own, because a monitoring user may not read files. */
-async function readArchiveReports(
+/** Reads the image's reports about the archive and the retained WAL. It is a query of its own, because a monitoring user may not read files. */
+async function readImageReports(
   query: Session['query'],
-): Promise<Pick<DatabaseStatus, 'deniedArchive' | 'failedBackup'>> {
+): Promise<Pick<DatabaseStatus, 'deniedArchive' | 'failedBackup' | 'stranded'>> {
   try {
     const [row] = await query(reportsQuery);
     return reportsRow.safeParse(row).data?.reports ?? {};

@@ -10,7 +10,8 @@ import { pageBytes, positionOf } from '../gather/position.js';
 import { guardIn, retentionOf } from '../guard/guard.js';
 import { consensusOf } from '../health/consensus.js';
 import { judge, mayLead } from '../health/judge.js';
-import { classifyReasons } from '../health/reason.js';
+import { isStranded } from '../health/judge-member.js';
+import { classifyReasons, strandedProblem } from '../health/reason.js';
 import { judgeSlots } from '../slots/observe-slots.js';
 import { warnOfRejectedPlugins } from '../slots/output-plugins.js';
 import { adoptedAnswer, layoutCautions, unsafeLayout } from './adopted-layout.js';
@@ -62,6 +63,7 @@ export function postgresObserver(
           );
           return adopted && own.kind === 'answered' ? adoptedAnswer(own, answer, nodes) : own;
         },
+        listProblemsOfAbsent: (node) => (isStranded(node, leader) ? [strandedProblem] : []),
         guard: guardIn(leader?.settings),
         unsafe: [...unsafeSettings(seen, consensus, origin), ...(adopted ? unsafeLayout(leader, nodes) : [])],
         ...slots,

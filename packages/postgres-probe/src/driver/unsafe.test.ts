@@ -112,3 +112,16 @@ describe('before and during an upgrade the driver', () => {
     ]);
   });
 });
+
+it('advises no restart for a limit that restored data may need, but its current value', async () => {
+  const pending = {
+    pendingRestart: ['max_prepared_transactions'],
+    fallingLimits: { max_prepared_transactions: 10 },
+  };
+  const { driver } = fakeCluster({
+    facts: (name) => ({ ...factsOf(name), patroni: { ...factsOf(name).patroni, ...pending } }),
+  });
+  const [caution] = (await driver.look(nodes)).cautions ?? [];
+  expect(caution).toContain('set clusterSettings: { max_prepared_transactions: 10 }, and run apply');
+  expect(caution).not.toContain('patronictl');
+});

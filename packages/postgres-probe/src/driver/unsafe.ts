@@ -141,14 +141,27 @@ function waitingSettings(seen: ClusterObservation, origin: ClusterOrigin): reado
   if (first === undefined) return [];
   const settings = [...new Set(waiting.flatMap(({ pendingRestart }) => pendingRestart))].join(', ');
   const members = waiting.map(({ name }) => name).join(', ');
+  const need = `PostgreSQL on ${members} needs a restart for the new value of ${settings || 'a setting'}.`;
+  const falling = answersOf(seen).flatMap(({ patroni }) => Object.entries(patroni.fallingLimits ?? {}));
+  if (falling.length > 0) return [`${need} ${adviseOnFallingLimits(new Map(falling), origin)}`];
   const restart = formatPatronictl(origin, 'restart', first.scope, '--pending', '--force');
   const intro =
     origin === 'created'
       ? 'If clusterSettings has the value, apply restarts the members. Otherwise run'
       : 'Run';
   return [
-    `PostgreSQL on ${members} needs a restart for the new value of ${settings || 'a setting'}. ${intro} "${restart}" on ${first.name}, which interrupts writes while the primary restarts.`,
+    `${need} ${intro} "${restart}" on ${first.name}, which interrupts writes while the primary restarts.`,
   ];
+}
+
+/** Patroni starts restored data with the limits of its source. A restart with lower ones fails if the data uses them, and causes a failover. */
+function adviseOnFallingLimits(current: ReadonlyMap<string, number>, origin: ClusterOrigin): string {
+  const values = [...current].map(([name, value]) => `${name}: ${String(value)}`).join(', ');
+  const keep =
+    origin === 'created'
+      ? `Do not restart by hand. To keep the current limits, set clusterSettings: { ${values} }, and run apply. For lower ones, apply checks the data and restarts the members in a safe order.`
+      : `Either set ${values} in Patroni's configuration, or check the data and restart the primary first.`;
+  return `The restart would lower a limit that the data may need, as after a restore from a cluster with a higher one. ${keep}`;
 }
 
 /**

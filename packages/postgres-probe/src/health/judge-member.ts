@@ -51,8 +51,7 @@ function leader(facts: MemberFacts, standard: Standard): readonly MemberReason[]
 
 function following(facts: MemberFacts, { consensus, bounds }: Standard): readonly MemberReason[] {
   const { receiver } = facts.database;
-  if (receiver?.status !== 'streaming')
-    return [{ kind: 'not-streaming', log: logFor(facts.patroni.name, consensus) }];
+  if (receiver?.status !== 'streaming') return [{ kind: 'not-streaming', log: logFor(facts, consensus) }];
   if (isSenderSilent(facts, consensus.leader, bounds.freshMs))
     return [{ kind: 'sender-silent', silentMs: receiver.silentMs ?? 0, allowedMs: bounds.freshMs }];
   const names = followed(facts, consensus, bounds.freshMs);
@@ -66,10 +65,23 @@ export function slotName(member: string): string {
   return member.toLowerCase().replaceAll(/[-.]/g, '_').slice(0, 63);
 }
 
-/** Checks the replication slot that retains a member's WAL on the leader. */
-function logFor(member: string, { leader }: Consensus): 'gone' | 'unknown' {
-  const slot = leader?.database.slots.find((one) => one.name === slotName(member));
-  return slot?.wal === 'lost' ? 'gone' : 'unknown';
+/** Safety rule: the WAL is not gone for a standby that can still fetch it from an archive. */
+function logFor({ patroni, database }: MemberFacts, { leader }: Consensus): 'gone' | 'unknown' {
+  return database.restoresWal !== true && hasLostSlot(leader, patroni.name) ? 'gone' : 'unknown';
+}
+
+function hasLostSlot(leader: MemberFacts | null, member: string): boolean {
+  return leader?.database.slots.some(({ name, wal }) => name === slotName(member) && wal === 'lost') === true;
+}
+
+/**
+ * Whether the primary shows that a member which does not answer can no longer catch up. Safety rule: a missing slot does not show that, and
+ * an archive may have the WAL. A member that Patroni lists is running, and may be copying the data anew.
+ */
+export function isStranded(member: string, leader: MemberFacts | null): boolean {
+  if (leader === null || leader.database.archivesWal !== false) return false;
+  if (leader.members.some(({ name }) => name === member)) return false;
+  return hasLostSlot(leader, member) || leader.database.stranded?.includes(member) === true;
 }
 
 /** Compares timelines and their histories. Two diverged members may both be on timeline 2, so only the history tells them apart. */

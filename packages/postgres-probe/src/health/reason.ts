@@ -95,6 +95,12 @@ export function classifyReasons(
   });
 }
 
+/** The problem of an absent member whose WAL the primary has removed. */
+export const strandedProblem: MemberProblem = {
+  kind: 'stale-data',
+  message: 'the primary has removed the WAL that it needs, and there is no archive',
+};
+
 function isWalGone(reason: MemberReason): boolean {
   return reason.kind === 'not-streaming' && reason.log === 'gone';
 }

@@ -62,6 +62,22 @@ export const diagnostics: UnitDiagnostics = {
       message: 'its data is damaged',
     },
     {
+      pattern: /^archive: the archive lacks \w+$/,
+      alsoWhile: 'running',
+      kind: 'stale-data',
+      message: 'neither the primary nor the archive has the WAL that it needs',
+    },
+    // Safety rule: this precedes the primary's refusal, because an archive that cannot be read now may still have the WAL.
+    {
+      pattern: /^archive: cannot fetch \w+$/,
+      alsoWhile: 'running',
+      kind: 'blocked',
+      message: 'it needs WAL from the archive, which it cannot read',
+      remedy: {
+        instruction: "Check the node's access to the archive's bucket. The member then catches up by itself.",
+      },
+    },
+    {
       pattern: new RegExp(
         `${server}FATAL: +could not receive data from WAL stream: ERROR: +requested WAL segment \\w+ has already been removed`,
       ),

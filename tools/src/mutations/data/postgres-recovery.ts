@@ -22,6 +22,8 @@ const sources = target(`${image}/sources.ts`, `${imageTests}/cluster`);
 const warmer = target(`${probe}/warming/cache-warmer.ts`, `${probe}/warming/cache-warmer`);
 const driver = target(`${probe}/driver/driver.ts`, `${probe}/warming/cache-warmer`);
 const cache = target(`${probe}/client/buffer-cache.ts`, `${probe}/client/buffer-cache`);
+const judge = target(`${probe}/health/judge-member.ts`, `${probe}/driver/missing-wal`);
+const observer = target(`${probe}/driver/observe.ts`, `${probe}/driver/missing-wal`);
 const engine = target(
   'packages/rolling-upgrade/src/perform/act.ts',
   'packages/rolling-upgrade/src/perform/act',
@@ -47,6 +49,41 @@ export const postgresRecoveryInvariants: readonly DataInvariant[] = [
       retention('a roomy volume stays so', 'compute_limit(facts, ROOMY_SHARE)', 'limit', 'stays roomy'),
       retention('a full member lowers it', "if lowered < record['raised']", 'if False', 'lowers'),
       retention('slots are limited', 'in list_oversized_slots(facts, others)', 'in []', 'is advanced'),
+    ],
+  },
+  {
+    id: 'postgres-stale-standby',
+    rules: [
+      judge(
+        'an archive may have the WAL',
+        ' || leader.database.archivesWal !== false',
+        '',
+        'archives its WAL',
+      ),
+      judge('a standby may restore', 'database.restoresWal !== true && ', '', 'unless it restores'),
+      judge('a listed member runs', 'some(({ name }) => name === member)', 'some(() => false)', 'cloning'),
+      retention(
+        'an archive strands no member',
+        "if facts['is_primary'] and not facts['has_archive']",
+        "if facts['is_primary']",
+        'no member is stranded',
+      ),
+      retention(
+        'a new timeline voids the record',
+        "needed_before.get(name, '')[:8] == current[:8]",
+        'name in needed_before',
+        'no member is stranded',
+      ),
+      standby('an error is no absence', '[ $? = 1 ]', 'true', 'the log says'),
+    ],
+    callSites: [
+      observer(
+        'the evidence is checked',
+        'isStranded(node, leader) ?',
+        'leader !== null ?',
+        'nothing is concluded',
+      ),
+      retention('the report is written', '    update_report(facts, others)\n', '', 'stranded only once'),
     ],
   },
   {

@@ -93,7 +93,12 @@ export type Effect =
       readonly act: 'add' | 'promote' | 'remove' | 'finish';
       readonly node: string;
     }
-  | ({ readonly kind: 'service-call'; readonly act: 'save' | 'send' | 'undo' } & PendingUndo)
+  | ({
+      readonly kind: 'service-call';
+      readonly act: 'save' | 'send' | 'undo';
+      /** On an undo: the call after which the member stopped answering. */
+      readonly silencedBy?: string;
+    } & PendingUndo)
   | { readonly kind: 'hand-over'; readonly from: string; readonly to: string }
   | { readonly kind: 'save-snapshot'; readonly plan: string; readonly node: string }
   | { readonly kind: 'set-guard'; readonly found: Readonly<Record<string, string>> }
@@ -183,6 +188,7 @@ export const effectSchema: z.ZodType<Effect> = z.discriminatedUnion('kind', [
     name: id,
     node: id.exactOptional(),
     saved: z.string().exactOptional(),
+    silencedBy: id.exactOptional(),
   }),
   z.strictObject({ kind: z.literal('hand-over'), from: id, to: id }),
   z.strictObject({ kind: z.literal('save-snapshot'), plan: id, node: id }),

@@ -210,9 +210,15 @@ describe('safeToStop', () => {
   test('a member whose API is closed by its drain is returned to service', async () => {
     const cluster = createCluster();
     cluster.report = (node) => (cluster.settings.has(`drain ${node}`) ? 'silent' : {});
-    expect(await cluster.upgrade()).toMatchObject({ kind: 'halted' });
+    const because = expect.stringContaining('kv-1 stopped answering after the call "drain"') as unknown;
+    expect(await cluster.upgrade()).toMatchObject({ halt: { because } });
+    expect(cluster.log.filter((request) => request === 'send drain kv-1')).toHaveLength(1);
     expect(cluster.state()).toEqual({ ...original, balancer: 'changed' });
     expect(cluster.world.effects.has('stop-service')).toBe(false);
+
+    cluster.report = () => ({});
+    await cluster.scenario.ask('resume', 'test');
+    expect(await cluster.scenario.runOnce(null)).toMatchObject({ outcome: 'done' });
   });
 
   test.each([

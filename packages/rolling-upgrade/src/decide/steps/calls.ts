@@ -1,7 +1,8 @@
 import { hasPassed, subjectOf } from '../../journal/progress.js';
-import { holds, notApplicable, notYet, reopen, type Verdict } from '../../journal/verdict.js';
+import { holds, no, notApplicable, notYet, reopen, type Verdict } from '../../journal/verdict.js';
 import type { StepName } from '../../model/step-name.js';
 import type { Move, Plan } from '../../plan/plan.js';
+import { findSilencingCall } from '../silencing-call.js';
 import { othersWhole } from '../gates/others-whole.js';
 import { noEmptyStart, sameMember, servesFromItsData } from '../gates/root.js';
 import { callsInEffect, isAlreadyDown, safeToStop } from '../gates/safe-to-stop.js';
@@ -13,6 +14,12 @@ import { isStillDown } from './move-state.js';
 
 const on = 'calls-sent';
 
+const requestNames = {
+  save: 'the read before the call',
+  send: 'the call',
+  undo: 'the undo of the call',
+} as const;
+
 /** A step that sends requests one after the other, each only while its gates hold. */
 function sending<Here>(
   name: StepName,
@@ -21,7 +28,9 @@ function sending<Here>(
 ): Step<Here> {
   const allSent = (here: Here): Verdict => {
     const next = act(here);
-    return next === null ? holds(on, 'no call is left') : notYet(on, `${next.act} ${next.name} is not done`);
+    return next === null
+      ? holds(on, 'no call is left')
+      : notYet(on, `${requestNames[next.act]} "${next.name}" has not finished`);
   };
   return { name, before, act, after: [allSent], acts: 'on-this-look', shownBy: 'a-later-look', seen: 'once' };
 }
@@ -65,16 +74,28 @@ const afterStartInPlace: Step<NodeSite> = {
 
 /** The steps that return a prepared node to normal service, after which it starts over. */
 export const unpreparingSteps: readonly Step<NodeSite>[] = [
-  {
-    ...sending<NodeSite>('undo-calls', ownUndo),
-    after: [
-      (here) =>
-        ownUndo(here) === null
-          ? reopen(on, 'save-snapshot', 'its calls are undone, because it is not stopped now')
-          : notYet(on, 'its calls are not undone yet'),
-    ],
-  },
+  { ...sending<NodeSite>('undo-calls', undoPreparation), after: [preparationUndone] },
 ];
+
+/** The undo records the call that silenced the member, because the member answers again once that is undone. */
+function undoPreparation(here: NodeSite): CallEffect | null {
+  const [undo, silencedBy] = [ownUndo(here), findSilencingCall(here)];
+  return undo === null || silencedBy === undefined ? undo : { ...undo, silencedBy };
+}
+
+/** Gate: the node starts over. If a call has silenced its member, that would only recur, so the run halts until it is resumed. */
+function preparationUndone(here: NodeSite): Verdict {
+  if (ownUndo(here) !== null) return notYet(on, 'its calls are not undone yet');
+  const { progress, subject } = here;
+  const call = findSilencingCall(here);
+  const isResumed = (progress.fixedAt ?? 0) > (subjectOf(progress, subject).steps['undo-calls']?.at ?? 0);
+  if (call === undefined || isResumed)
+    return reopen(on, 'save-snapshot', 'its calls are undone, because it is not stopped now');
+  return no(
+    on,
+    `${subject} stopped answering after the call "${call}", so its calls are undone. A member must answer until it is stopped: correct or remove that call`,
+  );
+}
 
 /** The node whose calls before the stop must be undone now, because it is blocked, or is not the `next` one to stop. */
 export function findNodeToUnprepare(situation: Situation, next: Move | undefined): Move | undefined {

@@ -1,0 +1,12 @@
+import { subjectOf } from '../journal/progress.js';
+import { answerOf } from '../model/health.js';
+import type { NodeSite } from './site.js';
+
+/** The name of the last call before a node's stop, if its member has not answered since. Once the undo has begun, the journal says so. */
+export function findSilencingCall({ plan, progress, observation, subject }: NodeSite): string | undefined {
+  const { 'before-stop': sent, 'undo-calls': undone } = subjectOf(progress, subject).steps;
+  if (undone !== undefined && undone.kind !== 'started')
+    return undone.effect?.kind === 'service-call' ? undone.effect.silencedBy : undefined;
+  if (sent === undefined || sent.kind === 'started' || sent.effect?.kind !== 'service-call') return undefined;
+  return answerOf(observation, subject, plan.settings.freshMs) === null ? sent.effect.name : undefined;
+}

@@ -82,7 +82,7 @@ const haltedRuns: Record<string, (cluster: AdvisedCluster) => Promise<void>> = {
     const inject = () => restartWith(cluster, other, fill);
     const said = await cluster.team.disturbMoult(`replace dev ${node} --yes`, /start-service +✓/, inject, 3);
     expect(said).toMatch(new RegExp(`waits: .*${other}: its data volume is full`));
-    expect(said).toContain(`seen: member-health: ${other}: its data volume is full`);
+    expect(said).toMatch(new RegExp(`^halted at .*${other}: its data volume is full`, 'm'));
     await raiseSize(cluster, said);
     const instances = await cluster.lab.instances();
     await cluster.follow(findNext(await cluster.follow(findNext(said), 'apply', 3)), 'resume');

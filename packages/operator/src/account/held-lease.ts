@@ -23,6 +23,8 @@ export interface LeaseHolder {
   readonly say: (line: string) => void;
   /** The command to run again once the lease is free. */
   readonly again: NextStep;
+  /** Returns a sentence on how to free the lease from another holder. Omit if waiting is the only way. */
+  readonly adviseOnHolder?: (holder: string) => Promise<string>;
   /** The command that shows the cluster's state after the lease was lost. */
   readonly statusCommand: NextStep;
   /** The current time (ms). The clock must keep advancing while the computer sleeps. */
@@ -51,7 +53,8 @@ export async function withLease<Value>(
   const answer = await lease.acquire(who.holder, leaseMs);
   if (answer.kind === 'taken') {
     if (await waitForStaleLease(answer, who.say, who.signal)) return withLease(lease, who, work);
-    throw CommandFailed.of('busy', 3, takenLine(answer, who.title), who.again);
+    const advice = (await who.adviseOnHolder?.(answer.by)) ?? [];
+    throw CommandFailed.of('busy', 3, [takenLine(answer, who.title), advice].flat().join(' '), who.again);
   }
   const holding = new Holding(lease, answer.held, who);
   const beating = holding.beat();

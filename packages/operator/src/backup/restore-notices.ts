@@ -106,7 +106,7 @@ export async function sayApplicationSteps(
   }
   if (grants.length > 0 && release.service.access?.logins === undefined)
     say(
-      `The restore brought back access that was revoked after the backup. Revoke it again: ${hints.other('access', 'end NAME').text}`,
+      `The restore may have brought back access that was revoked after the backup. If you revoked any since, revoke it again: ${hints.other('access', 'end NAME').text}`,
     );
 }
 

@@ -3,9 +3,11 @@ import {
   type Entry,
   type Halt,
   haltCause,
+  nodeOfSubject,
   type PendingUndo,
   type RunEnd,
 } from '@moult/rolling-upgrade/internal';
+import { isMemberCause, omitRepeatedCauses, orderCauses } from './causes.js';
 import { reasonPlaceholder, type CommandHints } from './command-hints.js';
 import { renameRolesInMessage, type RoleNames } from './role-names.js';
 import type { Reason } from '@moult/service';
@@ -143,16 +145,30 @@ export function describeAbort(
   ];
 }
 
+/** The steps that wait for members to become healthy. A member's problem need not be why any other step has timed out. */
+const healthSteps: readonly Halt['step'][] = ['after-start', 'prove'];
+
+/** Why a run halted, in one line. A member's problem precedes the deadline that it made the run miss. Pure. */
+export function summariseHalt(halt: Halt, roles: RoleNames): string {
+  const because = renameRolesInMessage(halt.because, roles);
+  const [cause] = orderCauses(halt.evidence.filter(isMemberCause));
+  const isTimeout = haltCause(halt) === 'deadline-exceeded' && healthSteps.includes(halt.step);
+  return cause !== undefined && isTimeout ? `${cause.says} (${because})` : because;
+}
+
 function describeHalt(halt: Halt, roles: RoleNames): readonly string[] {
   const rename = (text: string): string => renameRolesInMessage(text, roles);
-  return [
-    `halted at ${halt.subject} ${halt.step}: ${rename(halt.because)}`,
-    ...halt.evidence.flatMap(({ on, says, evidence }) => [
+  const causes = [
+    `halted at ${nodeOfSubject(halt.subject) ?? 'cluster'} ${halt.step}: ${summariseHalt(halt, roles)}`,
+    ...orderCauses(halt.evidence).flatMap(({ on, says, evidence }) => [
       `  seen: ${on}: ${rename(says)}`,
       ...Object.entries(evidence).map(
         ([name, value]) => `        ${name} = ${Array.isArray(value) ? value.join(', ') : String(value)}`,
       ),
     ]),
+  ];
+  return [
+    ...omitRepeatedCauses(causes),
     ...halt.safe.map((sentence) => `  safe: ${rename(sentence)}`),
     ...halt.next.map(({ command, when }) => `  ${command}: ${when}`),
   ];

@@ -80,12 +80,12 @@ test('a plan lists the calls and checks of a description', async () => {
     { name: 'enable', point: 'after-run', timeoutMs: 5_000, hasUndo: true },
   ] as const;
   expect(await describedLines({ calls, checksStop: true })).toEqual([
-    'before each stop: call drain (at most 2 min), undone when the member is back, or by an abort',
-    'after the last node: call enable (at most 5 s), undone by a rollback',
+    'before each stop: the description\'s call "drain" (at most 2 min), undone when the member is back, or by an abort',
+    'after the last node: the description\'s call "enable" (at most 5 s), undone by a rollback',
     expect.stringMatching(/snapshot was verified.*safeToStop/),
     expect.stringMatching(/one cluster identity; the marker/),
   ]);
   expect(await describedLines({ calls }, 'rollback')).toContain(
-    'after the last node: undo the call enable (at most 5 s)',
+    'after the last node: undo the description\'s call "enable" (at most 5 s)',
   );
 });

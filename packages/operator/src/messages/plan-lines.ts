@@ -181,8 +181,8 @@ const callTimes = {
 function callLines({ service, intent }: Plan): readonly string[] {
   return (service.calls ?? []).map(({ name, point, timeoutMs, hasUndo = false }) => {
     const [sent, undone] = callTimes[point];
-    const call = `call ${name} (at most ${spanText(timeoutMs)})`;
-    if (hasUndo && intent === 'rollback' && point.startsWith('after')) return `${sent}: undo the ${call}`;
+    const call = `the description's call "${name}" (at most ${spanText(timeoutMs)})`;
+    if (hasUndo && intent === 'rollback' && point.startsWith('after')) return `${sent}: undo ${call}`;
     return `${sent}: ${call}${hasUndo ? `, undone ${undone}` : ''}`;
   });
 }

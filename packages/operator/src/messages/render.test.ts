@@ -115,6 +115,34 @@ describe('the end of a run', () => {
     ]);
   });
 
+  const log = 'kafka keeps failing: "java.io.IOException: Malformed line in checkpoint file"';
+  const causeOf = (node: string) =>
+    ({ kind: 'not-yet', on: 'member-health', says: `${node}: ${log}`, evidence: {} }) as const;
+
+  test("a halt begins with the members' problem, and names it once", () => {
+    const evidence = [...halt.evidence, causeOf('kv-1'), causeOf('kv-2')];
+    expect(formatEnd({ kind: 'halted', halt: { ...halt, evidence } }).slice(0, 3)).toEqual([
+      `halted at consul-2 prove: kv-1, kv-2: ${log} (prove did not finish within 15 min)`,
+      '  seen: member-health: as above',
+      '  seen: voters: 2 of 3 are voters',
+    ]);
+  });
+
+  test('a refused call is quoted once, and a step of the whole cluster has no internal name', () => {
+    const [subject, step] = ['cluster.opening', 'before-run'] as const;
+    const evidence = [{ kind: 'no', on: 'service-call', says: log, evidence: {} }] as const;
+    const end = { kind: 'halted', halt: { ...halt, subject, step, because: log, evidence } } as const;
+    const effect = { kind: 'service-call', act: 'send', name: 'topic' } as const;
+    const progress = shownBy([
+      { kind: 'answered', at: 0, subject, effect, outcome: { kind: 'refused', because: log } },
+      { kind: 'recorded', entry: { seq: 1, id: '1', by: 'ada', at: 0, fact: end } },
+    ]);
+    const lines = [...progress, ...formatEnd(end)];
+    expect(lines.filter((line) => line.includes('Malformed'))).toEqual([
+      `halted at cluster before-run: ${log}`,
+    ]);
+  });
+
   // Fails if `resume` is suggested before `rollback`: with a bad image, a resumed run only halts again.
   test('the next command after a bad canary is rollback', async () => {
     const scenario = new Scenario({ seed: 2, nodes: 3 });

@@ -8,6 +8,7 @@ import {
   type Wait,
   nodeOfSubject,
 } from '@moult/rolling-upgrade/internal';
+import { orderCauses } from './causes.js';
 import { type Leadership, leadershipLine, leadershipOf } from './leadership.js';
 
 /** The renderer's state, used to print each line once and to time the steps. */
@@ -97,7 +98,9 @@ function describeAnswer(
     const { says } = outcome.result;
     return { lines: typeof says === 'string' ? [line(stamp, subject, effect.kind, says.trim())] : [], shown };
   }
-  const said = { again: 'not yet', unknown: 'no response, retrying', refused: 'refused' }[outcome.kind];
+  // A halt or another attempt follows a refusal, and gives its reason.
+  if (outcome.kind === 'refused') return { lines: [line(stamp, subject, effect.kind, 'refused')], shown };
+  const said = { again: 'not yet', unknown: 'no response, retrying' }[outcome.kind];
   const text = `${said}: ${outcome.because}`;
   // A change of membership is polled for as long as the data takes to copy, and a service's call until its timeout.
   const isRepeated =
@@ -121,8 +124,8 @@ function recorded(shown: Shown, stamp: string, { at, fact }: { at: number; fact:
     };
   }
   if (fact.kind === 'halted') {
-    const { subject, step, because } = fact.halt;
-    return { lines: [line(stamp, subject, step, `✗ halted: ${because}`)], shown };
+    // The command's outcome follows, and begins with the cause.
+    return { lines: [line(stamp, fact.halt.subject, fact.halt.step, '✗ halted')], shown };
   }
   // Of the remaining journal entries, only operator requests such as a pause are printed, with their reason.
   return { lines: 'because' in fact ? [line(stamp, '', fact.kind, fact.because)] : [], shown };
@@ -164,7 +167,7 @@ function isSkipped({ acted }: Shown, fact: StepFact): boolean {
 
 /** Why a step waits, and how often its bake time has restarted. Pure. */
 export function listWaitReasons({ for: open, restarts }: Wait): readonly string[] {
-  const reasons = open.map(({ says }) => says);
+  const reasons = orderCauses(open).map(({ says }) => says);
   if (restarts === undefined) return reasons;
   const restarted = `the bake time has restarted ${restarts.count === 1 ? 'once' : `${String(restarts.count)} times`}`;
   return [...reasons, open.length === 0 ? `${restarted}, last because: ${restarts.because}` : restarted];

@@ -20,6 +20,10 @@ const timeoutsMs = 30_000;
 /** The suggested `memberMs` is this multiple of the current one, so that one attempt is usually enough. */
 const suggestedFactor = 4;
 
+/** How to free a cluster from a command that executes no run, which no other command can stop. */
+export const adviceOnHolder =
+  'To free the cluster, wait for that process, or stop it with Ctrl-C. The lease of a killed one expires within a minute.';
+
 /** Renders the lines that both the short and the full output have: an abort, a raised `memberMs`, and queries that time out. */
 export class RunNotices {
   readonly #hints: CommandHints;
@@ -80,18 +84,28 @@ export class RunNotices {
   }
 }
 
-/** Describes what the holder of the lease does with the requests in a run's journal. Empty if there are none. Pure. */
-export function describeOtherRunner(holder: string, progress: Progress): readonly string[] {
+/** Names the commands that free a cluster from a run that another process is executing. Pure. */
+export function adviseOnRunner(hints: CommandHints): string {
+  return `To free the cluster, wait for that process, or end its run: ${hints.other('abort', reasonPlaceholder).text}`;
+}
+
+/** Describes what the holder of the lease does with the requests in a run's journal, or how to free the cluster. Pure. */
+export function describeOtherRunner(
+  holder: string,
+  progress: Progress,
+  hints: CommandHints,
+): readonly string[] {
   const { plan, memberMs, phase } = progress;
   // The lease may belong to another kind of command, such as a backup.
-  if (plan === null || progress.runner?.by !== holder) return [];
+  if (plan === null || progress.runner?.by !== holder) return [adviceOnHolder];
   const abort = findAbortWait({ plan, progress });
   if (abort !== null)
     return [
       `${holder} carries out the abort, and this command does not wait for it. If that process has died, abort again after its lease has expired.`,
       describeAbortWait(abort),
     ];
-  if (memberMs === undefined || phase.kind !== 'running') return [];
+  if (phase.kind !== 'running') return [];
+  if (memberMs === undefined) return [adviseOnRunner(hints)];
   return [`${holder} continues the run, with memberMs at ${spanText(memberMs)}.`];
 }
 

@@ -6,15 +6,12 @@ import {
   type Plan,
   type RunEvent,
   type ObservedService,
-  spanText,
   type StepName,
 } from '@moult/rolling-upgrade/internal';
 import { leadershipOf } from './leadership.js';
 import { renameRoles, renameRolesInMessage, type RoleNames } from './role-names.js';
-import { clock, listWaitReasons } from './run-lines.js';
-
-/** A wait is shown after this time (ms), which is longer than a boot usually takes, and then at twice this interval. */
-const longWaitMs = 30_000;
+import { clock } from './run-lines.js';
+import { Reminders, WaitLines } from './wait-lines.js';
 
 /** A member that the run has not stopped is reported after it was unhealthy for this time (ms), which outlasts an election. */
 const unhealthyMs = 5_000;
@@ -42,8 +39,9 @@ export class ShortProgress {
   readonly #isShrink: boolean;
   /** The nodes that were last shown as unhealthy. */
   readonly #unhealthy = new Set<string>();
-  /** When each wait began, and when it is shown next. */
-  readonly #waits = new Map<string, { readonly since: number; readonly due: number }>();
+  /** When each unhealthy member is shown next. */
+  readonly #reminders = new Reminders();
+  readonly #waits: WaitLines;
   #members: ObservedService['members'] = [];
   #leader: string | null = null;
   #start: number | undefined;
@@ -52,6 +50,7 @@ export class ShortProgress {
   constructor({ moves, resize }: Plan, roles: RoleNames) {
     this.#isShrink = resize !== undefined && resize.to < resize.from;
     this.#roles = roles;
+    this.#waits = new WaitLines(roles);
     this.#absent = moves.flatMap(({ node, from }) => (from === null ? node : []));
     this.#out = new Set(this.#absent);
   }
@@ -61,18 +60,17 @@ export class ShortProgress {
     this.#now = Math.max(this.#now, event.kind === 'recorded' ? event.entry.at : event.at);
     this.#start ??= this.#now;
     const unpadded = details.map((line) => line.replaceAll(/ {3,}/g, '  '));
+    const waits = this.#waits.render(event).map(({ subject, text }) => this.#format(subject, text));
     switch (event.kind) {
       case 'looked':
         return this.#describeMembers(event.service);
       case 'recorded':
         return this.#describeFact(event.entry.fact) ?? this.#renameReason(event.entry.fact, unpadded);
       case 'waiting':
-        return event.waits.flatMap((wait) =>
-          this.#describeWait(wait.subject, wait.step, listWaitReasons(wait)),
-        );
+        return waits;
       case 'answered': {
-        const { subject, effect, outcome } = event;
-        if (outcome.kind === 'again') return this.#describeWait(subject, effect.kind, [outcome.because]);
+        const { effect, outcome } = event;
+        if (outcome.kind === 'again') return waits;
         return outcome.kind === 'done' && effect.kind === 'service-call' ? [] : unpadded;
       }
       case 'blind':
@@ -86,7 +84,6 @@ export class ShortProgress {
       this.#out.add(fact.subject);
     if (fact.kind !== 'step-passed') return null;
     const { subject, step } = fact;
-    for (const key of this.#waits.keys()) if (key.startsWith(`${subject} `)) this.#waits.delete(key);
     const text = milestones[step];
     if (text === undefined || (step === 'take-down' && this.#absent.includes(subject))) return [];
     if (step !== 'prove') return [this.#format(subject, text)];
@@ -99,10 +96,10 @@ export class ShortProgress {
     return text + this.#describeVersion(node);
   }
 
-  /** Only halts and repeated steps have the engine's reasons. The reason of a pause or a check is a user's text. */
+  /** Only a repeated step has the engine's reason. The reason of a pause or a check is a user's text. */
   #renameReason(fact: Fact, lines: readonly string[]): readonly string[] {
-    if (fact.kind !== 'halted' && fact.kind !== 'step-reopened') return lines;
-    const { because } = fact.kind === 'halted' ? fact.halt : fact;
+    if (fact.kind !== 'step-reopened') return lines;
+    const { because } = fact;
     return lines.map((line) => line.replace(because, () => renameRolesInMessage(because, this.#roles)));
   }
 
@@ -115,12 +112,12 @@ export class ShortProgress {
     this.#members = service.members;
     const lines = service.members.flatMap(({ node, answer }) => {
       if (this.#out.has(node) || (answer.kind === 'answered' && answer.healthy)) {
-        this.#waits.delete(node);
+        this.#reminders.forget((key) => key === node);
         return this.#unhealthy.delete(node) && !this.#out.has(node)
           ? [this.#format(node, 'healthy again')]
           : [];
       }
-      const span = this.#measureWait(node, unhealthyMs);
+      const span = this.#reminders.measure(node, this.#now, unhealthyMs);
       const state = answer.kind === 'answered' ? 'unhealthy' : 'unreachable';
       if (span === null) return [];
       this.#unhealthy.add(node);
@@ -132,21 +129,6 @@ export class ShortProgress {
     if (leader === null || leader === this.#leader) return lines;
     this.#leader = leader;
     return [...lines, this.#format(leader, renameRoles('is the leader', this.#roles))];
-  }
-
-  #describeWait(subject: string, what: string, reasons: readonly string[]): readonly string[] {
-    const reason = reasons.map((one) => renameRolesInMessage(one, this.#roles)).join('; ');
-    const span = this.#measureWait(`${subject} ${what}`, longWaitMs);
-    const text = reason === '' && what === 'prove' ? 'bake time' : reason;
-    return span === null ? [] : [this.#format(subject, `waiting for ${span}: ${text === '' ? what : text}`)];
-  }
-
-  /** Returns the length of a wait if it is due to be shown. */
-  #measureWait(key: string, firstMs: number): string | null {
-    const { since, due } = this.#waits.get(key) ?? { since: this.#now, due: this.#now + firstMs };
-    const isDue = this.#now >= due;
-    this.#waits.set(key, { since, due: isDue ? this.#now + 2 * longWaitMs : due });
-    return isDue ? spanText(Math.round((this.#now - since) / 1_000) * 1_000) : null;
   }
 
   #format(subject: string, text: string): string {

@@ -110,7 +110,7 @@ async function runEngine(
       const end = next.value;
       const isFreeNow = end.kind === 'busy' && (await waitForStaleLease(end, say, interrupts.first));
       if (isFreeNow) return runEngine(runner, ports, what, follow);
-      await explainBusyEnd(end, ports, say);
+      await explainBusyEnd(end, ports, runner);
       return end;
     }
     follow?.(next.value);
@@ -136,12 +136,12 @@ async function raiseToConfiguredMemberMs(
   await ask(ports, { kind: 'raise-member-timeout', memberMs, because: 'raised in the settings', by: holder });
 }
 
-/** If another process is executing this run, prints what it does with the operator's requests. */
-async function explainBusyEnd(end: RunEnd, ports: Ports, say: Runner['say']): Promise<void> {
+/** If another process is executing this run, prints what it does with the operator's requests, or how to stop it. */
+async function explainBusyEnd(end: RunEnd, ports: Ports, { say, hints }: Runner): Promise<void> {
   if (end.kind !== 'busy') return;
   // The journal only improves the message, so the run's end is reported even if it cannot be read.
   const progress = await readProgress(ports).catch(() => nothingYet);
-  for (const line of describeOtherRunner(end.by, progress)) say(line);
+  for (const line of describeOtherRunner(end.by, progress, hints)) say(line);
 }
 
 async function readProgress({ journal }: Ports): Promise<Progress> {

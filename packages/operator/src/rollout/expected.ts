@@ -31,5 +31,7 @@ export function expectedLine(
     return 'expected: about a minute per node, plus the time that a new member takes to copy its data';
   if (plan.forms === 'yes') return 'all nodes start in parallel: expect about a minute';
   const minutes = Math.ceil(expectedMs(plan) / 60_000);
-  return `expected: about ${String(minutes)} min, one node out at a time; ${plan.strategy} keeps each out for ${plan.strategy === 'swap' ? 'seconds' : 'about one boot time'}`;
+  const outage =
+    plan.strategy === 'swap' ? 'its service restarts' : 'its machine boots and its service starts';
+  return `expected: about ${String(minutes)} min, one node out at a time, while ${outage} and catches up`;
 }

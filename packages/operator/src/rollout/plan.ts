@@ -4,6 +4,7 @@ import { runUnderWay } from '../state/current-run.js';
 import { describeUnfinished } from '../state/finalization-record.js';
 import type { Operation } from '../state/operation.js';
 import { reportOutcome } from '../messages/outcome.js';
+import { sayWindowWait } from './checks/runner-checks.js';
 import { expectedLine } from './expected.js';
 import type { ManagedCluster, PlannedRollout, Runner } from './managed-cluster.js';
 import { decideAction, admitVersion } from './admit-action.js';
@@ -35,6 +36,7 @@ export async function planCluster(given: ManagedCluster): Promise<PlanResult> {
     const { plan, seen } = planned;
     const names = await readPlanNames(target.deployment, plan, seen);
     sayDetails(runner, planLines(plan, seen, names), shortPlanLines(plan, seen, names));
+    if (plan.checks !== undefined) sayWindowWait(runner, plan.settings.canaryBakeMs);
     runner.say(expectedLine(plan));
     return { hasChanges: true, document: { ...result, ...agents, roll: plan } };
   }

@@ -3,6 +3,7 @@ import type { Entry, Halt, Plan, RunEnd } from '@moult/rolling-upgrade/internal'
 import { describeCauses } from './diagnosis/remedies.js';
 import { readEntries } from '../state/current-run.js';
 import { CommandStopped, type Outcome } from '../messages/outcome.js';
+import { omitRepeatedCauses } from '../messages/causes.js';
 import { explainRunEnd } from '../messages/describe-run-end.js';
 import type { Deployment, ManagedCluster, RepairAdvice } from './managed-cluster.js';
 import { omitRollback } from './recovery-command.js';
@@ -29,7 +30,7 @@ export async function explainHalt(
   const outcome = {
     ...own,
     ...advice,
-    lines: [...own.lines, ...(found?.causes ?? []), ...(advice?.lines ?? [])],
+    lines: [...omitRepeatedCauses([...own.lines, ...(found?.causes ?? [])]), ...(advice?.lines ?? [])],
   };
   return { stop: new CommandStopped('needs-operator', outcome), advice };
 }

@@ -5,18 +5,25 @@ import type { ManagedCluster, RolloutRequest, AdmittedCluster } from './managed-
 import { checkRollout, planRollout, upgradeRequest } from './plan-rollout.js';
 import { resumeRun, startRun } from './run-rollout.js';
 
-/** Upgrades a cluster, or resumes its unfinished upgrade. `cautions` are recorded with a new run. */
-export async function upgradeCluster(given: ManagedCluster, cautions: readonly string[] = []): Promise<void> {
+/**
+ * Upgrades a cluster, or resumes its unfinished upgrade. `cautions` are recorded with a new run. `idleText` is for a command that changes
+ * more than nodes.
+ */
+export async function upgradeCluster(
+  given: ManagedCluster,
+  cautions: readonly string[] = [],
+  idleText?: string,
+): Promise<void> {
   const action = await decideAction('upgrade', given);
   const { cluster } = action;
   if (action.kind === 'resume') return resumeRun(cluster, action.record);
-  return rollOut(cluster, { ...upgradeRequest(cluster), cautions });
+  return rollOut(cluster, { ...upgradeRequest(cluster), cautions, idleText });
 }
 
 /** Checks, prepares, plans and runs one rollout. Without `confirm`, a rollout that discards writes is refused. */
 export async function rollOut(
   cluster: AdmittedCluster,
-  request: RolloutRequest,
+  { idleText, ...request }: RolloutRequest & { readonly idleText?: string | undefined },
   confirm?: Confirm,
 ): Promise<void> {
   const { say } = cluster.runner;
@@ -27,6 +34,7 @@ export async function rollOut(
   const planned = target === checked?.target ? checked.planned : await planRollout(target, request);
   if (planned.kind === 'planned') return startRun(cluster, { target, planned, last: request.last, confirm });
   await cluster.completeLastRun?.();
-  say(`nothing to do: ${planned.because.join('; ')}`);
+  const because = planned.because.join('; ');
+  say(idleText === undefined ? `nothing to do: ${because}` : `${idleText}: ${because}`);
   for (const caution of planned.cautions) say(cautionLine(caution));
 }

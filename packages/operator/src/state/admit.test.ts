@@ -29,7 +29,7 @@ const variants: { [Kind in Operation['kind']]: Operation[] } = {
   'expired-certificates': [{ kind: 'expired-certificates' }],
   settings: ['running', 'paused', 'halted', 'aborting'].map((phase) => ({
     kind: 'settings',
-    change: { phase } as never,
+    change: { phase, isStored: true } as never,
   })),
   'resize-cleanup': [{ kind: 'resize-cleanup' }],
 };

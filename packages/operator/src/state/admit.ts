@@ -14,6 +14,7 @@ import {
   sameFile,
   sameSize,
   sameVersion,
+  unstored,
   type Verdict,
   whileNew,
 } from './rules.js';
@@ -65,7 +66,7 @@ export const admissionTable: Readonly<Record<OperationCommand, Row>> = {
   abort:              [whileNew, controls, controls,  controls,  controls,  controls,  controls, yes,     yes,      yes,         resumes, yes],
   'abandon-run':      [yes,      yes,      yes,       yes,       yes,       yes,       yes,      yes,     yes,      yes,         yes,     yes],
   finalize:           [whileNew, no,       no,        no,        no,        no,        noRun,    yes,     yes,      resumes,     yes,     yes],
-  switchover:         [no,       no,       no,        no,        no,        no,        noRun,    no,      no,       yes,         no,      yes],
+  switchover:         [no,       no,       no,        no,        no,        no,        noRun,    no,      no,       yes,         unstored, yes],
   backup:             [no,       yes,      yes,       yes,       oneFormat, oneFormat, yes,      yes,     yes,      yes,         yes,     yes],
   restore:            [resumes,  no,       ownCreate, no,        no,        no,        noRun,    yes,     yes,      yes,         yes,     yes],
   'abandon-restore':  [yes,      yes,      yes,       yes,       yes,       yes,       yes,      yes,     yes,      yes,         yes,     yes],

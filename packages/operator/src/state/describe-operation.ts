@@ -46,8 +46,10 @@ export function describeOperation(operation: Operation): string {
   return applyByKind(descriptions, operation);
 }
 
-function describePlainRun({ run: { record, phase } }: { readonly run: UnfinishedRun }): string {
-  return `${describeRun(record)} is ${phase === 'paused' || phase === 'halted' ? phase : 'under way'}.`;
+function describePlainRun({ run: { record, phase, hasRunner } }: { readonly run: UnfinishedRun }): string {
+  if (phase === 'paused' || phase === 'halted') return `${describeRun(record)} is ${phase}.`;
+  if (!hasRunner) return `${describeRun(record)} is unfinished, and no process is executing it.`;
+  return `${describeRun(record)} is ${phase === 'aborting' ? 'being aborted' : 'under way'}.`;
 }
 
 function describeResize({ sizes }: OperationOf<'resize'>): string {
@@ -67,14 +69,18 @@ function describeRestore({ backup, recovery, stage, at, by }: RestoreEntry): str
   return `The ${subject} was abandoned while it loaded, so the members hold different data.${kept} Decide which source to restore.`;
 }
 
-function describeSettings({ change: { begun, phase, because, restarted } }: OperationOf<'settings'>): string {
+function describeSettings({ change }: OperationOf<'settings'>): string {
+  const { begun, phase, because, restarted, isStored } = change;
   const state = {
     running: 'unfinished',
     paused: `paused: ${because}`,
     halted: `halted: ${because.replace(/\.$/, '')}. Correct clusterSettings and apply them, or abort the change`,
     aborting: `being aborted: ${because}`,
   }[phase];
-  return `The change of cluster settings, begun ${begun.at} by ${begun.by}, is ${state}. Restarted: ${[...new Set(restarted)].join(', ') || 'no member'}.`;
+  const progress = isStored
+    ? `Restarted: ${[...new Set(restarted)].join(', ') || 'no member'}.`
+    : 'Nothing is stored yet.';
+  return `The change of cluster settings, begun ${begun.at} by ${begun.by}, is ${state}. ${progress}`;
 }
 
 const reasons: Readonly<Record<Operation['kind'], Reason>> = {
@@ -111,12 +117,17 @@ function explainRefusal(
   operation: Operation,
   { command, hasOtherDefinition }: OperationRequest,
 ): readonly string[] {
+  if (operation.kind === 'settings' && operation.change.phase !== 'aborting')
+    return ['Finish the change with resume, or end it with abort.'];
   const run = runOf(operation);
   if (run === null || operation.kind === 'resize') return [];
   if (hasOtherDefinition === true)
-    return ['It applies another definition: finish or abort it before you change the cluster again.'];
+    return [
+      'The definition differs from the one that this run applies. Resume the run, which keeps its own definition, or abort it, before you change the cluster again.',
+    ];
   if (command === 'rollback' && operation.kind === 'rotation')
     return ['A rollback would undo the previous upgrade instead.'];
   if (command === 'backup' && run.isConverting) return ['It is converting the data.'];
-  return run.phase === 'paused' || run.phase === 'halted' ? ['Resume it, or abort it first.'] : [];
+  if (run.phase === 'aborting') return [];
+  return [run.hasRunner ? 'Wait for it, or end it with abort.' : 'Resume it, or abort it first.'];
 }

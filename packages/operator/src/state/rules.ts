@@ -133,3 +133,9 @@ export const ifBegun: Condition = {
       ? 'allowed'
       : 'refused',
 };
+
+/** Safety rule: once a value is stored, members may differ in it. Until then, a change may wait for its window for days. */
+export const unstored: Condition<OperationOf<'settings'>> = {
+  says: 'Allowed until the change has begun to store its values, for example while it waits for a maintenance window.',
+  decide: ({ change }) => (change.isStored ? 'refused' : 'allowed'),
+};

@@ -9,6 +9,8 @@ export interface SettingsChange {
   readonly because: string;
   /** The check that has paused the change, and the request that has resumed it since. Null once a check has run again. */
   readonly resumed: { readonly check: string; readonly by: string; readonly because: string } | null;
+  /** Whether any step has begun. Until then, the members are as before the change. */
+  readonly isStored: boolean;
   /** The nodes whose restart has begun, in order. A node may restart twice. */
   readonly restarted: readonly string[];
   /** The names of the settings that its steps have begun to apply. */
@@ -50,6 +52,7 @@ export function replaySettings([begun, ...later]: readonly SettingsEntry[]): Set
     phase: (request && phaseAfter[request.kind]) ?? 'running',
     because: request?.says ?? '',
     resumed: findResumedCheck(later),
+    isStored: later.some(({ kind }) => kind === 'step'),
     restarted: restarts.flatMap(({ kind, node = '' }) => (kind === 'step' ? [node] : [])),
     parameters: [...new Set(later.flatMap(({ parameters = [] }) => parameters))],
     unverified: last?.kind === 'step' ? (last.node ?? null) : null,

@@ -4,8 +4,9 @@ import { type HeldLease, withLease } from '../account/held-lease.js';
 import type { Interrupts } from '../messages/interrupts.js';
 import { runnerClock } from '../account/runner-clock.js';
 import type { CommandHints } from '../messages/command-hints.js';
+import { adviceOnHolder, adviseOnRunner } from '../messages/run-notices.js';
 import { judgeCommand, listRelevantKinds } from './admit.js';
-import type { RunRecords, ObservedRun } from './current-run.js';
+import { observeCurrentRun, type RunRecords, type ObservedRun } from './current-run.js';
 import { createRefusal } from './describe-operation.js';
 import { type LeaseName, openLease } from './lease.js';
 import type { Operation, OperationCommand, OperationRequest } from './operation.js';
@@ -77,6 +78,7 @@ export function withOperation<Value>(
     say,
     signal: interrupts.first,
     again,
+    adviseOnHolder: (by: string) => adviseOnHolder(scope, by),
     statusCommand: scope.hints.other('status'),
     now,
   };
@@ -84,6 +86,13 @@ export function withOperation<Value>(
     await admitCommand(scope, { isLeased: true });
     return work(held);
   });
+}
+
+/** The journal only improves the message, so a busy cluster is reported even if it cannot be read. */
+async function adviseOnHolder({ records, hints }: OperationScope, holder: string): Promise<string> {
+  const { progress } = (await observeCurrentRun(records).catch(() => null)) ?? {};
+  const isRunner = progress?.phase.kind === 'running' && progress.runner?.by === holder;
+  return isRunner ? adviseOnRunner(hints) : adviceOnHolder;
 }
 
 /** Wraps the engine's lease, so that a run too is admitted again once it holds the lease. A new run passes the last run that its plan saw, because its first write detects any later one. */

@@ -21,6 +21,13 @@ export const operationInvariants: readonly DataInvariant[] = [
         test: [admission, 'admitted again under the lease'],
       },
       {
+        rule: 'stored settings refuse a switchover',
+        file: `${operator}/state/rules.ts`,
+        find: 'change.isStored ?',
+        put: 'false ?',
+        test: [`${operator}/commands/apply/settings-change.test.ts`, 'refused under the lease'],
+      },
+      {
         rule: 'an old rotation is recognized',
         file: `${operator}/state/unfinished.ts`,
         find: 'note === null || isSettled(note) ?',
@@ -43,6 +50,13 @@ export const operationInvariants: readonly DataInvariant[] = [
       },
     ],
     callSites: [
+      {
+        rule: 'a switchover asks whether settings are stored',
+        file: `${operator}/state/admit.ts`,
+        find: 'unstored, yes]',
+        put: 'yes, yes]',
+        test: [`${operator}/commands/apply/settings-change.test.ts`, 'refused under the lease'],
+      },
       {
         rule: 'an apply resumes only a run of its own definition',
         file: `${operator}/provisioned/rollout/provisioned-cluster.ts`,

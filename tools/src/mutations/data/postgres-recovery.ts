@@ -56,7 +56,7 @@ export const postgresRecoveryInvariants: readonly DataInvariant[] = [
     rules: [
       judge(
         'an archive may have the WAL',
-        ' || leader.database.archivesWal !== false',
+        '|| leader.database.archivesWal !== false',
         '',
         'archives its WAL',
       ),

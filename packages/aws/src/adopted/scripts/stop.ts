@@ -11,7 +11,8 @@ users=
 for pid in $(find /proc/[0-9]*/cwd /proc/[0-9]*/root /proc/[0-9]*/fd -maxdepth 1 \\( -lname "$at" -o -lname "$at/*" \\) 2>/dev/null | cut -d / -f 3 | sort -nu); do
   users="$users $pid($(cat "/proc/$pid/comm" 2>/dev/null))"
 done
-answer again "$at is still mounted, used by:\${users:- no visible process}"
+[ -n "$users" ] || answer again "$at is not unmounted yet, although no process has a file open there"
+answer again "$at is still mounted, used by:$users"
 `;
 
 /** A script that unmounts the data volume of a stopped member. */

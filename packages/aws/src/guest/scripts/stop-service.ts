@@ -28,5 +28,6 @@ for link in /proc/[0-9]*/cwd /proc/[0-9]*/root /proc/[0-9]*/fd/*; do
       ;;
   esac
 done
-answer again "$data is still mounted, used by:\${users:- no visible process}"
+[ -n "$users" ] || answer again "$data is not unmounted yet, although no process has a file open there"
+answer again "$data is still mounted, used by:$users"
 `.trimStart();

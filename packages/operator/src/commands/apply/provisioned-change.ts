@@ -16,11 +16,13 @@ import {
   type ClusterSession,
   readCurrentStackState,
   recordsOf,
+  runnerOf,
   type AccountSession,
 } from '../../provisioned/session/cluster-session.js';
 import type { StackState } from '../../provisioned/session/stack-state.js';
 import { cautionLine } from '../../messages/plan-lines.js';
-import { planCluster } from '../../rollout/plan.js';
+import { sayWindowWait } from '../../rollout/checks/runner-checks.js';
+import { planCluster, type PlanResult } from '../../rollout/plan.js';
 import { isBare, isOngoing } from '../../rollout/situation.js';
 import { upgradeCluster } from '../../rollout/upgrade.js';
 import { applyHooks } from './apply-hooks.js';
@@ -152,7 +154,7 @@ function createUpgradeChange(given: Upgrading): Change {
       // or Terraform's outputs.
       const isApplied =
         running.record !== null && digestOf(appliedDeployment(running.record)) === digestOf(wanted);
-      const differs = !isBare(managed.situation) && (await planMemberChanges(session));
+      const differs = !isBare(managed.situation) && (await planMemberChanges(session, plan));
       return isApplied && !differs ? plan : { ...plan, hasChanges: true };
     },
     apply: async ({ verify, approved, override = record.override, backup = false, requestedBackup }) => {
@@ -176,7 +178,7 @@ function createUpgradeChange(given: Upgrading): Change {
       if (isCreation) await create(applying, cautions, request);
       else {
         await session.login();
-        await upgradeCluster(await readProvisioned(applying, { request }), cautions);
+        await upgradeCluster(await readProvisioned(applying, { request }), cautions, 'no node is replaced');
       }
       await applyMemberChanges(given);
     },
@@ -189,10 +191,13 @@ function createUpgradeChange(given: Upgrading): Change {
 }
 
 /** Prints the changes that need running members, and returns whether there are any. */
-async function planMemberChanges(session: ClusterSession): Promise<boolean> {
+async function planMemberChanges(session: ClusterSession, { document }: PlanResult): Promise<boolean> {
   const isPending = await isCleanupPending(session);
   if (isPending) session.say('the cleanup after an aborted resize would run');
-  return (await planClusterSettings(session)) || isPending;
+  const differs = await planClusterSettings(session);
+  // The plan of a rollout has its own warning.
+  if (differs && document['roll'] === null) sayWindowWait(runnerOf(session));
+  return differs || isPending;
 }
 
 async function applyMemberChanges({ session, managed }: Upgrading): Promise<void> {

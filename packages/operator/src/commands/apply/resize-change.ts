@@ -132,7 +132,9 @@ async function readCurrentBasis(
 
 async function refuseResize(given: Resizing, resize: StackResize, hasRun: boolean): Promise<void> {
   const { session, managed, stack, from, wanted } = given;
-  await admitSession(session, 'resize', { nodes: wanted.definition.nodes });
+  // Only a resize applies another number of nodes, so any other run has another definition.
+  const hasOtherDefinition = stack.resize === undefined;
+  await admitSession(session, 'resize', { nodes: wanted.definition.nodes, hasOtherDefinition });
   const mixed = findMixedEdits(from.definition, wanted.definition, [
     ...(from.imageId === wanted.imageId ? [] : ['the image']),
     ...(stack.choices?.keyPair === session.config.keyPair ? [] : ['the key pair']),

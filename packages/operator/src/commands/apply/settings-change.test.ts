@@ -72,6 +72,49 @@ test('a closed window pauses the change before anything is stored, and resume fi
   expect(operator.service.steps).toEqual(['store', ...restarts]);
 });
 
+test('the plan of a change that waits for its window says so, and never that there is nothing to do', async () => {
+  const operator = createOperator(closed);
+  const waits = /This change waits for a maintenance window: .* opens Wed 02:00 UTC.*abort ends it/;
+  expect((await operator.run('plan')).said).toMatch(waits);
+  const { said } = await operator.run('apply');
+  expect(said).toMatch(waits);
+  expect(said).not.toContain('nothing to do');
+  operator.checks = windowOf('22:00', '23:59');
+  expect((await operator.run('plan')).said).not.toContain('waits for a maintenance window');
+});
+
+test('the plan of an upgrade that waits for its window says so once', async () => {
+  const operator = createOperator(closed);
+  operator.edit({ version: '2' });
+  expect((await operator.run('plan')).said.match(/waits for a maintenance window/g)).toHaveLength(1);
+});
+
+test('a resume in a closed window does not advise itself, and an abort says that nothing was stored', async () => {
+  const operator = createOperator(closed);
+  await operator.run('apply');
+  expect(await operator.run('resume')).toMatchObject({ exitCode: 3, next: null });
+  expect((await operator.run('abort')).said).toContain('no cluster setting was stored');
+});
+
+test('a change that has stored nothing allows a switchover', async () => {
+  const operator = createOperator(closed);
+  await operator.run('apply');
+  expect((await operator.run('switchover')).exitCode).toBe(0);
+  expect((await operator.run('status')).status?.unfinished).toMatchObject([{ kind: 'settings' }]);
+});
+
+test('a switchover is refused under the lease if the change has stored its values during the prompt', async () => {
+  const operator = createOperator(closed);
+  await operator.run('apply');
+  operator.onPrompt = () => {
+    operator.checks = windowOf('22:00', '23:59');
+    return runUntil(operator, 'resume', 'restart kv-1');
+  };
+  const { exitCode, reasons, said } = await operator.run('switchover');
+  expect([exitCode, reasons, operator.onPrompt]).toEqual([4, ['under-way'], undefined]);
+  expect(said).toContain('or end it with abort');
+});
+
 test('an alarm that fires after a restart keeps the next member running', async () => {
   const operator = new SimulatedOperator();
   createOperator(

@@ -16,7 +16,7 @@ import {
   type AccountSession,
 } from '../../provisioned/session/cluster-session.js';
 import { withClusterLease } from '../../provisioned/stack/with-cluster-lease.js';
-import { reasonPlaceholder } from '../../messages/command-hints.js';
+import { type CommandHints, reasonPlaceholder } from '../../messages/command-hints.js';
 import type { ControlRequest } from '../../rollout/control-run.js';
 import { restartForSettings, type SettingsEnd } from './settings-restarts.js';
 
@@ -47,7 +47,11 @@ function keepSlots(session: ClusterSession): ClusterSession {
   };
 }
 
-async function continueChange(session: CommandSession, disruption: Disruption): Promise<void> {
+async function continueChange(
+  session: CommandSession,
+  disruption: Disruption,
+  isResumed = false,
+): Promise<void> {
   const gates = disruption === 'planned' ? configuredChecks(runnerOf(session).checks) : null;
   const end = await session.interrupts
     .until('before the next restart', () =>
@@ -58,10 +62,28 @@ async function continueChange(session: CommandSession, disruption: Disruption): 
       const because = `clusterSettings are not applied. ${errorMessage(error)}`;
       throw CommandFailed.of('member-unhealthy', 3, because, session.hints.other('status'));
     });
-  reportEnd(session, end);
+  reportEnd(session, end, isResumed);
 }
 
-function reportEnd(session: AccountSession, end: SettingsEnd): void {
+/** A `resume` that a check has paused again does not advise itself, because it would end in the same way. */
+function createPauseStop(
+  { because, reasons }: Extract<SettingsEnd, { readonly kind: 'paused' }>,
+  hints: CommandHints,
+  isResumed: boolean,
+): CommandStopped {
+  const [resume, abort] = [hints.other('resume', reasonPlaceholder), hints.other('abort', reasonPlaceholder)];
+  const isHeld = reasons.includes('paused-by-check');
+  const lines = [
+    `paused: ${because}`,
+    ...(isHeld
+      ? ['Resume the change of cluster settings once this check can pass, or end it with abort.']
+      : []),
+  ];
+  const commands = isHeld && isResumed ? { also: [resume, abort] } : { next: resume, also: [abort] };
+  return new CommandStopped('needs-operator', { lines, reasons, ...commands });
+}
+
+function reportEnd(session: AccountSession, end: SettingsEnd, isResumed: boolean): void {
   const { hints } = session;
   switch (end.kind) {
     case 'unchanged':
@@ -70,14 +92,12 @@ function reportEnd(session: AccountSession, end: SettingsEnd): void {
       session.say('done: every member has the cluster settings');
       return;
     case 'paused':
-      throw new CommandStopped('needs-operator', {
-        lines: [`paused: ${end.because}`],
-        reasons: end.reasons,
-        next: hints.other('resume', reasonPlaceholder),
-      });
+      throw createPauseStop(end, hints, isResumed);
     case 'aborted': {
       const lines = [
-        'aborted: a member that has not restarted takes the stored cluster settings at its next start.',
+        end.isStored
+          ? 'aborted: a member that has not restarted takes the stored cluster settings at its next start.'
+          : 'aborted: no cluster setting was stored.',
       ];
       throw new CommandStopped('needs-operator', { lines, reasons: ['aborted'], next: hints.other('plan') });
     }
@@ -114,7 +134,7 @@ export async function controlSettings(
   if (kind === 'resume') {
     const resuming = assignCommand(given, 'settings');
     await openSsh(resuming);
-    await continueChange(resuming, 'planned');
+    await continueChange(resuming, 'planned', true);
   }
   return true;
 }

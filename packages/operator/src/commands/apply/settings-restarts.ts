@@ -31,7 +31,8 @@ import { approvalName } from '../../messages/describe-run-end.js';
 
 /** How a change of cluster settings has ended for now. `unchanged`: every member already had the settings, or none are wanted. */
 export type SettingsEnd =
-  | { readonly kind: 'unchanged' | 'done' | 'aborted' }
+  | { readonly kind: 'unchanged' | 'done' }
+  | { readonly kind: 'aborted'; readonly isStored: boolean }
   | { readonly kind: 'paused'; readonly because: string; readonly reasons: readonly Reason[] };
 
 /** Null once every member has the settings. `stopped`: an operator has asked to stop the change while it waited for the members. */
@@ -248,9 +249,10 @@ async function endChange(
   gates: readonly Gate[],
   outcome: 'aborted' | 'done',
 ): Promise<SettingsEnd> {
+  const { isStored = true } = (await readChange(restarting.leased)) ?? {};
   await notifyHooks(restarting, gates, { at: 'run-end', end: { kind: 'finished', outcome, left: [] } });
   await finishChange(restarting.leased, outcome);
-  return { kind: outcome };
+  return outcome === 'done' ? { kind: outcome } : { kind: outcome, isStored };
 }
 
 async function finishChange(leased: LeasedSession, says: string): Promise<void> {

@@ -66,7 +66,9 @@ export async function create(
   const target = stackTarget(session, { ...applied, onCreated });
   const planned = await planRollout(target, request);
   if (planned.kind === 'nothing-to-do') {
-    session.say(`nothing to do: ${planned.because.join('; ')}`);
+    // An approved plan has other changes, such as cluster settings.
+    const idleText = stackRequest.hasShownPlan === true ? 'no node is replaced' : 'nothing to do';
+    session.say(`${idleText}: ${planned.because.join('; ')}`);
     // Runs the final steps, such as enabling authentication, even with an empty plan, because an earlier command may have been killed
     // before them.
     return { cluster: await finishCreation(session, applied.description), took: null };

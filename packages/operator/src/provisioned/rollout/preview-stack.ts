@@ -1,3 +1,4 @@
+import { listClusterInstances, tagKeys, tagOf } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { Observation } from '@moult/rolling-upgrade/internal';
 import { readSystem } from '../../rollout/report/image-facts.js';
@@ -7,6 +8,7 @@ import { planStack } from './apply-stack.js';
 import { sayCredentialsEnd } from './credentials-end.js';
 import { findGrowths, type Growth } from './grow-file-systems.js';
 import {
+  clusterId,
   secretsOf,
   type CommandSession,
   type AccountSession,
@@ -67,7 +69,10 @@ export async function previewStack(
   const step = changes.some(({ type }) => type === 'aws_launch_template') ? 1 : 0;
   const launchTemplate = { ...running.launchTemplate, version: running.launchTemplate.version + step };
   const description = { ...running, release: release.name, imageId: id, launchTemplate };
-  const cautions = await readCautions(session);
+  const cautions = [
+    ...(await readCautions(session)),
+    ...(await warnOfKeptNodes(session, running, description)),
+  ];
   const observed = await reviewObservation(session, running, await observing);
   return {
     hasChanges,
@@ -83,6 +88,26 @@ export async function previewStack(
       request,
     }),
   };
+}
+
+/** A new launch template may equal an earlier one, as after an aborted rollback. Only EC2 can compare them, once Terraform has created it. */
+async function warnOfKeptNodes(
+  session: ClusterSession,
+  { launchTemplate }: ClusterDescription,
+  predicted: ClusterDescription,
+): Promise<readonly string[]> {
+  if (predicted.launchTemplate.version === launchTemplate.version) return [];
+  const instances = await listClusterInstances(session.clients.ec2Reads, clusterId(session));
+  const nodes = instances
+    .filter(
+      ({ tags, templateVersion }) =>
+        templateVersion !== launchTemplate.version && tagOf(tags, tagKeys.release) === session.release.name,
+    )
+    .flatMap(({ node }) => node ?? []);
+  if (nodes.length === 0) return [];
+  return [
+    `The run may replace fewer nodes than listed here. It keeps a healthy node that already has this release (${[...new Set(nodes)].sort().join(', ')}) if Terraform's new launch template equals that node's.`,
+  ];
 }
 
 async function describeCreation({ clients }: AccountSession, nodes: number, image: string): Promise<string> {

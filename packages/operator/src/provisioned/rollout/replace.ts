@@ -32,7 +32,7 @@ export async function replace(given: ClusterSession, asked: Selection, confirm: 
   if (action.kind === 'resume') {
     if (only.nodes.every((name) => moves.some(({ node }) => node === name)))
       return resumeRun(cluster, action.record);
-    const because = `A repair of ${moves.map(({ node }) => node).join(', ')} is under way.`;
+    const because = `A repair of ${moves.map(({ node }) => node).join(', ')} is unfinished. Resume it, or abort it first.`;
     throw CommandFailed.of('under-way', 4, because, session.hints.other('status'));
   }
   const isLocked = await isLockedOut(session, cluster.stack);

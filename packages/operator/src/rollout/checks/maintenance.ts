@@ -12,6 +12,9 @@ const minutesPerDay = 24 * 60;
  */
 const waitMs = 10 * minute;
 
+/** The time that a node's replacement or restart is expected to take, without its bake time. */
+const defaultNodeMinutes = 10;
+
 /** How far ahead to search for a window: two weeks, because a weekly window may fall into the hour that daylight saving time skips. */
 const searchMinutes = 15 * minutesPerDay;
 
@@ -38,6 +41,23 @@ export function maintenanceCheck(options: MaintenanceOptions): Gate {
       return { result: () => result, cancel: () => undefined };
     },
   };
+}
+
+/** The line of a plan whose first step would wait for a window if it began at `now`. `bakeMs` is that step's bake time. Pure. */
+export function describeWindowWait(
+  options: MaintenanceOptions | false | undefined,
+  now: number,
+  bakeMs = 0,
+): readonly string[] {
+  if (options === undefined || options === false) return [];
+  const { kind, says } = windowResult(
+    options,
+    now,
+    (options.nodeMinutes ?? defaultNodeMinutes) * minute + bakeMs,
+  );
+  if (kind === 'continue') return [];
+  const effect = kind === 'wait' ? '' : ' Until then it is paused: resume continues it, and abort ends it.';
+  return [`This change waits for a maintenance window: ${says}.${effect}`];
 }
 
 /** Whether work of `neededMs` may begin at `now`. A window is open whenever the zone's wall clock is inside it. Pure. */
@@ -101,7 +121,7 @@ function minutesOf(time: string): number {
  * so far if that is longer. Replacements from before a resume are ignored, because their times may include a halt.
  */
 function expectedMs(
-  { nodeMinutes = 10, conversionMinutes = 60 }: MaintenanceOptions,
+  { nodeMinutes = defaultNodeMinutes, conversionMinutes = 60 }: MaintenanceOptions,
   { at, node, plan, progress }: GateEvent,
 ): number {
   if (at === 'before-conversion') return conversionMinutes * minute;

@@ -2,11 +2,13 @@ import { alarmReader, type ClientOptions } from '@moult/aws/internal';
 import { CommandFailed } from '@moult/service';
 import type { CheckOptions } from '../../account/settings/define-cluster.js';
 import type { Frontend } from '../../messages/frontend.js';
+import type { Reporter } from '../../messages/command-process.js';
+import { cautionLine } from '../../messages/plan-lines.js';
 import { alarmCheck } from './alarms.js';
 import { approvalCheck, type Approver } from './approval.js';
 import type { Gate } from './gate.js';
 import { hookCheck, type HookSubject } from './hook.js';
-import { maintenanceCheck } from './maintenance.js';
+import { describeWindowWait, maintenanceCheck } from './maintenance.js';
 import { checksSchema } from './schema.js';
 
 /** A command's checks, and everything that they need. */
@@ -59,4 +61,16 @@ export function configuredChecks(setup: CheckSetup | undefined): readonly Gate[]
  */
 export function alarmScope(given: unknown): { readonly readsAlarms?: true } {
   return parseChecks(given).alarms === undefined ? {} : { readsAlarms: true };
+}
+
+/**
+ * Warns in a plan that its change would wait for a maintenance window. `bakeMs` is the bake time of its first step.
+ * @throws {CommandFailed} (1) if the configuration is invalid.
+ */
+export function sayWindowWait(
+  { checks, now, say }: Pick<Reporter, 'now' | 'say'> & { readonly checks?: CheckSetup },
+  bakeMs?: number,
+): void {
+  const { maintenance } = parseChecks(checks?.given);
+  for (const line of describeWindowWait(maintenance, now().getTime(), bakeMs)) say(cautionLine(line));
 }

@@ -43,13 +43,15 @@ async function rehearseCopy(end: () => Promise<Partial<Evidence>>, keepOnFailure
       const copy = { environment: 'prod', backup: copySource.backup.id, phases: [] };
       return { ...seen, environment: { ...seen.environment, copy }, ...(await end()) };
     },
+    readServiceLogs: () => Promise.resolve(new Map([['consul-1', 'real data']])),
     leftInState: () => Promise.resolve([]),
     leftOnHost: () => Promise.resolve([]),
   };
   using show = new Screen({ write: () => 0 }, { quiet: true, now: () => 0 });
   const parts = { request: read.request, service, scenario: plainUpgrade, show, folder };
   const result = await rehearse({ ...parts, interrupts }, actions);
-  return { result, isSnapshotLeft: existsSync(join(folder, snapshot)) };
+  const hasJournals = existsSync(join(folder, 'journals'));
+  return { result, isSnapshotLeft: existsSync(join(folder, snapshot)), hasJournals };
 }
 
 test('a copy needs no build, and the page and the terminal show the durations of the restore and of each step', async () => {
@@ -67,5 +69,9 @@ test.each([
   ['ends with an error', 'failed', () => Promise.reject(new Error('no route')), false],
   ['is kept for inspection', 'judged', () => Promise.resolve(forced), true],
 ] as const)('no snapshot stays on this machine if a copy %s', async (_, kind, end, isKept) => {
-  expect(await rehearseCopy(end, isKept)).toMatchObject({ result: { kind }, isSnapshotLeft: false });
+  expect(await rehearseCopy(end, isKept)).toMatchObject({
+    result: { kind },
+    isSnapshotLeft: false,
+    hasJournals: false,
+  });
 });

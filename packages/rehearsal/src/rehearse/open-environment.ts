@@ -25,7 +25,10 @@ export async function openEnvironment(
 ): Promise<OpenThrowaway> {
   const { service } = parts;
   const lifeMs = service.copy === undefined ? usualLifeMs : copyLimits.lifeMs;
-  const options = { ...buildSessionOptions(parts, place, watch), release };
+  const options = {
+    ...buildSessionOptions(parts, place, watch),
+    release,
+  };
   return withOwnName(await open(options, lifeMs, place.account?.environment), service);
 }
 
@@ -35,7 +38,7 @@ function buildSessionOptions(
   watch: RunWatch,
 ): Omit<SessionOptions, 'release'> {
   const config = configOf(request, scenario, service);
-  const summary = new RunSummary();
+  const summary = new RunSummary(service.from.service.roleNames);
   const summarize = (lines: readonly string[]): void => {
     for (const line of lines) show.summarize(line);
   };
@@ -53,6 +56,7 @@ function buildSessionOptions(
     say: (line) => show.detail(line),
     frontend: processFrontend(),
     onEvent: (event) => {
+      summarize(summary.describeWaits(event));
       if (event.kind === 'looked') summarize(summary.observed(event.service));
       if (event.kind === 'recorded') watch.see(event.entry);
     },

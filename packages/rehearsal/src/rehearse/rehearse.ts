@@ -24,6 +24,7 @@ import type { RehearsalResult } from '../report/result.js';
 import { openEnvironment } from './open-environment.js';
 import { runBesideBuild, startImages } from './pending-images.js';
 import { runScenario } from './run-scenario.js';
+import { readServiceLogs, saveServiceLogs } from './service-logs.js';
 import { writeReport } from './write-report.js';
 
 /** The inputs of a rehearsal. */
@@ -43,6 +44,7 @@ export interface RehearsalActions {
   readonly bothImages: typeof provideBothImages;
   readonly openThrowaway: typeof openThrowaway;
   readonly runScenario: typeof runScenario;
+  readonly readServiceLogs: typeof readServiceLogs;
   readonly leftInState: typeof listStateLeftovers;
   readonly leftOnHost: typeof listHostLeftovers;
 }
@@ -52,6 +54,7 @@ const onThisHost: RehearsalActions = {
   bothImages: provideBothImages,
   openThrowaway,
   runScenario,
+  readServiceLogs,
   leftInState: listStateLeftovers,
   leftOnHost: listHostLeftovers,
 };
@@ -126,7 +129,9 @@ export async function rehearse(
     if (interrupts.readStopRequest() === 'none') ending = { kind: 'failed', error };
   } finally {
     // Tear down.
-    const isKept = shouldKeep(parts, ending, buildFailed);
+    const isFailed = hasFailed(parts, ending, buildFailed);
+    const isKept = isFailed && request.keepOnFailure;
+    if (isFailed) await saveJournals(parts, { environment, watch, actions });
     if (place !== null && environment !== null)
       left = mergeLeftovers([
         // Local copies of real data are deleted first, because removing the environment takes minutes in which this process may be killed.
@@ -138,6 +143,23 @@ export async function rehearse(
     if (place !== null) left = mergeLeftovers([left, await closeCloud(parts, place, actions)]);
   }
   return await result(left).catch((error: unknown) => ({ kind: 'failed', error, left }));
+}
+
+/** Safety rule: the journals of a copy are not read, because they may quote real data, which must not stay on this machine. */
+async function saveJournals(
+  parts: RehearsalParts,
+  {
+    environment,
+    watch,
+    actions,
+  }: {
+    readonly environment: OpenThrowaway | null;
+    readonly watch: RunWatch;
+    readonly actions: RehearsalActions;
+  },
+): Promise<void> {
+  if (environment === null || parts.service.copy !== undefined) return;
+  await saveServiceLogs(parts, actions.readServiceLogs(environment.session), watch.halt);
 }
 
 /** Deletes the local snapshots of a rehearsal on real data. Safety rule: no real data stays on this machine, however the rehearsal ends. */
@@ -158,19 +180,10 @@ function showPlace({ show, request }: RehearsalParts, { local, account }: Rehear
   if (account !== null) show.summarize(`temporary environment ${account.environment}`);
 }
 
-/** An interrupted rehearsal has not failed, and the cluster shows nothing about a failed image build. Neither is kept. */
-function shouldKeep(
-  { request, interrupts }: RehearsalParts,
-  ending: Ending,
-  buildFailed?: AbortSignal,
-): boolean {
+/** An interrupted rehearsal has not failed, and the cluster shows nothing about a failed image build. Neither is inspected. */
+function hasFailed({ interrupts }: RehearsalParts, ending: Ending, buildFailed?: AbortSignal): boolean {
   const hasPassed = ending.kind === 'judged' && ending.verdict.kind === 'passed';
-  return (
-    request.keepOnFailure &&
-    !hasPassed &&
-    interrupts.readStopRequest() === 'none' &&
-    buildFailed?.aborted !== true
-  );
+  return !hasPassed && interrupts.readStopRequest() === 'none' && buildFailed?.aborted !== true;
 }
 
 /** Keeps a failed rehearsal's environment. A local cloud lives only as long as this process, so this waits for Ctrl-C. */

@@ -7,6 +7,7 @@ async function summaryOf(scenario: Scenario, intent: 'create' | 'upgrade', versi
   const lines: string[] = [];
   await scenario.runOnce(await scenario.mustPlan(intent, version), scenario.hands(), (event) => {
     if (event.kind === 'recorded') lines.push(...summary.recorded(event.entry.fact));
+    lines.push(...summary.describeWaits(event));
     if (event.kind === 'looked') lines.push(...summary.observed(event.service));
   });
   return lines;
@@ -35,4 +36,10 @@ test('a halt is shown with its cause', () => {
     next: [],
   } as const;
   expect(new RunSummary().recorded({ kind: 'halted', halt })).toEqual(['kv-1  halted at prove: too late']);
+});
+
+test('a creation that waits says why', async () => {
+  const scenario = new Scenario({ seed: 7, nodes: 3, running: 'nothing' });
+  scenario.world.service.sickImages.add('ami-1');
+  expect((await summaryOf(scenario, 'create', '1'))[0]).toMatch(/^kv-\d {2}waiting for 3\d s: .*not healthy/);
 });

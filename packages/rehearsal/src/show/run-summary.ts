@@ -1,10 +1,12 @@
-import { leadershipOf, printedPlan } from '@moult/operator/internal';
+import { leadershipOf, printedPlan, summariseHalt, WaitLines } from '@moult/operator/internal';
 import {
   type Fact,
   nodeOfSubject,
   type ObservedService,
+  type RunEvent,
   type StepName,
 } from '@moult/rolling-upgrade/internal';
+import type { ServiceDefinition } from '@moult/service';
 
 /** The steps that appear in the short output, each with a function that formats its line from the step's result text. */
 const milestones: Partial<Record<StepName, (says: string) => string>> = {
@@ -22,14 +24,28 @@ const resizeMilestones: typeof milestones = {
   'remove-member': () => 'has left the cluster; its volume is kept',
 };
 
-/** Reduces runs to the plan, a few lines per node, elections and halts. The creation of a cluster shows only a halt. */
+/** Reduces runs to the plan, a few lines per node, elections, waits and halts. The creation of a cluster shows only the last two. */
 export class RunSummary {
+  readonly #roles: ServiceDefinition['roleNames'];
+  #waits: WaitLines;
   #isUpgrade = false;
   #milestones = milestones;
   #leader: string | null = null;
   #isElecting = false;
   /** A data conversion stops all members on purpose, which is not an election. */
   #isConverting = false;
+
+  constructor(roles?: ServiceDefinition['roleNames']) {
+    this.#roles = roles;
+    this.#waits = new WaitLines(roles);
+  }
+
+  /** The lines for a wait that is long, or whose cause is a member's fault. It needs every event of a run. */
+  describeWaits(event: RunEvent): readonly string[] {
+    if (event.kind === 'recorded' && event.entry.fact.kind === 'plan-accepted')
+      this.#waits = new WaitLines(this.#roles);
+    return this.#waits.render(event).map(({ subject, text }) => `${subjectName(subject)}  ${text}`);
+  }
 
   /** The lines for a journal entry. */
   recorded(fact: Fact): readonly string[] {
@@ -42,8 +58,8 @@ export class RunSummary {
         : [];
     }
     if (fact.kind === 'halted') {
-      const { subject, step, because } = fact.halt;
-      return [`${subjectName(subject)}  halted at ${step}: ${because}`];
+      const { subject, step } = fact.halt;
+      return [`${subjectName(subject)}  halted at ${step}: ${summariseHalt(fact.halt, this.#roles)}`];
     }
     if ('step' in fact && fact.step === 'convert-data') this.#isConverting = fact.kind !== 'step-passed';
     if (fact.kind !== 'step-passed' || !this.#isUpgrade) return [];

@@ -55,6 +55,7 @@ export class Fakes {
     bothImages: () => Promise.resolve({ from: image, to: image } as unknown as BothImages),
     openThrowaway: () => Promise.resolve(this.environment as unknown as OpenThrowaway),
     runScenario: () => simulateEvidence(),
+    readServiceLogs: () => Promise.resolve(new Map()),
     leftInState: () => Promise.resolve([]),
     leftOnHost: () => Promise.resolve([]),
   };

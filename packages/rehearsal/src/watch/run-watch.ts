@@ -1,4 +1,4 @@
-import type { Entry, Fact } from '@moult/rolling-upgrade/internal';
+import type { Entry, Fact, Halt } from '@moult/rolling-upgrade/internal';
 
 /** The upgrade steps from which a node may go down at any moment. Before them, its old instance serves normally. */
 const goingDown: readonly string[] = ['hand-over', 'take-down'];
@@ -8,6 +8,8 @@ export class RunWatch {
   readonly #entries = new Map<string, Entry>();
   readonly #replaced = new Set<string>();
   readonly #touched = new Set<string>();
+  /** The last halt of the current run, unless it was resumed since. */
+  halt: Halt | null = null;
   /** Called immediately whenever the set of nodes being replaced changes. */
   onReplaced: (replaced: ReadonlySet<string>) => void = () => undefined;
 
@@ -44,6 +46,7 @@ export class RunWatch {
   begin(): void {
     this.#entries.clear();
     this.#touched.clear();
+    this.halt = null;
   }
 
   #follow(fact: Fact): void {
@@ -51,6 +54,8 @@ export class RunWatch {
       this.#replaced.add(fact.subject);
       this.#touched.add(fact.subject);
     }
+    if (fact.kind === 'halted' || fact.kind === 'resumed')
+      this.halt = fact.kind === 'halted' ? fact.halt : null;
     if (fact.kind === 'step-passed' && fact.step === 'prove') this.#replaced.delete(fact.subject);
     if (fact.kind === 'finished' && fact.outcome === 'done') this.#replaced.clear();
   }

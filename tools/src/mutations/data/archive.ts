@@ -38,6 +38,10 @@ const rehearsal = target(
   'packages/rehearsal/src/scenario/commands.ts',
   'packages/rehearsal/src/own/data-copy',
 );
+const journals = target(
+  'packages/rehearsal/src/rehearse/rehearse.ts',
+  'packages/rehearsal/src/rehearse/on-a-copy',
+);
 const judge = target(`${cluster}/judge-archive.ts`, `${cluster}/archive-status`);
 
 /** Invariants of point-in-time recovery. */
@@ -89,6 +93,12 @@ export const archiveInvariants: readonly DataInvariant[] = [
   {
     id: 'passive-copy',
     rules: [
+      journals(
+        'no journal of a copy is saved',
+        '|| parts.service.copy !== undefined',
+        '',
+        'no snapshot stays',
+      ),
       load('a copy runs no jobs', 'isCopy ? build', 'false ? build', 'disables subscriptions'),
       load('a restore in place keeps its jobs', 'isCopy ? build', 'true ? build', 'disables subscriptions'),
       load('a repeated load keeps its record', 'grep -qsx ${restore}', 'false', 'keeps its record'),

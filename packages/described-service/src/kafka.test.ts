@@ -26,6 +26,23 @@ const caughtUpAt = (id: string, time: string): KafkaScene => ({
 const withTopics = (text: string | null): KafkaScene => ({ tools: { TopicCommand: text } });
 const blockedBy = (text: RegExp) => ({ stopBlockers: [expect.stringMatching(text)] });
 
+test('a long list of partitions begins with those of applications, and counts the rest', async () => {
+  const listPartitions = (topic: string, count: number): string =>
+    Array.from(
+      { length: count },
+      (_, at) => `\tTopic: ${topic}\tPartition: ${String(at)}\tLeader: 2\tReplicas: 1,2,3\tIsr: 2,3\n`,
+    ).join('');
+  const { answers } = await observe(
+    ['1'],
+    withTopics(listPartitions('__consumer_offsets', 50) + listPartitions('orders', 2)),
+  );
+  expect(answers).toMatchObject([
+    {
+      waitsFor: [expect.stringMatching(/: orders-0 orders-1 __consumer_offsets-0 .*offsets-7 and 42 more$/)],
+    },
+  ]);
+});
+
 test.each(['controller', 'controller, broker'])(
   'nodes with process.roles=%s go first, the active one last',
   async (controllerRoles) => {

@@ -8,12 +8,6 @@ import type { LoadedDescription } from './format/load.js';
 
 const engineNames = { marker: 'sentinel', member: 'member', same: 'digest' } as const;
 
-const notChecked = {
-  marker: 'that a returned member has a key that the run has written',
-  member: 'that a returned member has the id that it had before',
-  same: 'that all members report the same cluster',
-} as const;
-
 /** Derives a service's rules from its YAML description: features such as leadership transfer, and the allowed upgrades and rollbacks. Pure. */
 export function rulesOf({ name, path, description, digest }: LoadedDescription): ServiceRules {
   const ruling = (key: 'rollbacks' | 'upgrades', from: string, to: string): Ruling => {
@@ -159,15 +153,11 @@ function seriesOf({ major, minor }: Version): string {
   return `${String(major)}.${String(minor)}`;
 }
 
-/**
- * The notices that every plan and report shows for a service description: which file applies, which checks it omits, and its own cautions.
- * Pure.
- */
+/** The notices that every plan and report shows for a service description: which file applies, and its own cautions. Pure. */
 export function cautionsOf({ name, path, description, digest }: LoadedDescription): readonly string[] {
-  const { unproved = [], cautions = [] } = description;
+  const { cautions = [] } = description;
   return [
     `The health checks of ${name} come from ${basename(path)} (digest ${digest.slice(0, 12)}). Moult does not verify that the members hold the same data.`,
-    ...unproved.map((proof) => `Not checked: ${notChecked[proof]}.`),
     ...cautions,
     ...(JSON.stringify(description).includes('\uFFFD')
       ? [`${basename(path)} has characters that cannot be read. Save it as UTF-8.`]

@@ -165,11 +165,10 @@ describe('observing', () => {
     expect((await driver().look(nodes)).unsafe).toEqual([]);
   });
 
-  test('the cautions name the file, what it cannot prove, and its own cautions', async () => {
+  test('the cautions name the file, and its own cautions', async () => {
     const changes = { member: undefined, unproved: ['member'], cautions: ['Replication is asynchronous.'] };
     expect((await driver(changes).look(nodes)).cautions).toEqual([
       expect.stringContaining(described(changes).digest.slice(0, 12)),
-      expect.stringMatching(/^Not checked: .* id /),
       'Replication is asynchronous.',
     ]);
   });

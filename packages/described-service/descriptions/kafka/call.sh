@@ -108,9 +108,18 @@ read_topics='
   }
   function has(ids, one) { return index("," ids ",", "," one ",") > 0 }
   function count(ids,    parts) { return split(ids, parts, ",") }
-  # Ten examples are enough for a message, and the size of an answer is limited.
-  function add(kind) { if (added[kind]++ < 10) list[kind] = list[kind] " " field("Topic") "-" field("Partition") }
-  function print_list(kind) { print kind "=" list[kind] (added[kind] > 10 ? " and " (added[kind] - 10) " more" : "") }
+  function add(kind,    group) {
+    group = field("Topic") ~ /^__/ ? "internal" : "own"
+    added[kind]++
+    found[kind, group, ++size[kind, group]] = field("Topic") "-" field("Partition")
+  }
+  # Ten examples are enough for a message, and the size of an answer is limited. The internal topics come last.
+  function print_list(kind,    own, i) {
+    own = size[kind, "own"] + 0
+    for (i = 1; i <= added[kind] && i <= 10; i++)
+      list[kind] = list[kind] " " (i <= own ? found[kind, "own", i] : found[kind, "internal", i - own])
+    print kind "=" list[kind] (added[kind] > 10 ? " and " (added[kind] - 10) " more" : "")
+  }
 
   # The tool may print an error and still exit with 0.
   /^Error/ { print; exit 1 }

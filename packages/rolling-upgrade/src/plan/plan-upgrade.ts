@@ -18,6 +18,7 @@ import { nodeBefore } from './root-volumes.js';
 import type { ServiceRules } from './service-rules.js';
 import { isRecreation, type NodeState, nodeStates } from './situation.js';
 import { hasLeader, isDescribed } from './traits.js';
+import { warnOfUnproved } from './unproved.js';
 import { warningsOf } from './warnings.js';
 import { inWaves } from './waves.js';
 
@@ -95,7 +96,7 @@ export function planUpgrade(request: PlanRequest): Planned {
     moves,
     skipped,
     ...shape,
-    cautions: conversion === null ? cautions : [conversion.says, ...cautions],
+    cautions: [conversion?.says ?? [], cautions, warnOfUnproved(rules.traits, intent)].flat(),
     ...optionalFields(request, conversion),
     ...acceptanceOf(request),
     ...checksOf(request, { moves, skipped, ...shape }, conversion !== null),

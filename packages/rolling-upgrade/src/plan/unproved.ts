@@ -1,0 +1,17 @@
+import type { Plan, ServiceTraits } from './plan.js';
+import { isDescribed } from './traits.js';
+
+const gaps = {
+  sentinel: 'a restarted member has the latest writes',
+  member: 'a restarted member is the same member as before',
+  digest: 'all members belong to the same cluster',
+} as const;
+
+/** The checks that a description omits. They matter only to a plan that takes running members down by choice. Pure. */
+export function warnOfUnproved(traits: ServiceTraits, intent: Plan['intent']): readonly string[] {
+  if (!isDescribed(traits) || (intent !== 'upgrade' && intent !== 'rollback')) return [];
+  return (traits.unproved ?? []).map(
+    (proof) =>
+      `This run cannot verify that ${gaps[proof]}. It relies on the other health checks of ${traits.name}.`,
+  );
+}

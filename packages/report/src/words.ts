@@ -68,8 +68,9 @@ export function describePlace(place: string): string {
   return place === 'replica' ? 'member' : place;
 }
 
-/** A run's intent, in words. Stored runs call a resize `scale`. */
+/** A run's intent, in words. Stored runs call a resize `scale`, and a repair `heal`. */
 export function describeIntent(intent: string): string {
+  if (intent === 'heal') return 'repair';
   return intent === 'scale' ? 'resize' : intent;
 }
 

@@ -1,5 +1,5 @@
 import { describeDeadlines, type LaterEvent } from '@moult/operator/internal';
-import { type Entry, spanText } from '@moult/rolling-upgrade/internal';
+import { type Entry, nodeOfSubject, spanText } from '@moult/rolling-upgrade/internal';
 
 /** An event that followed the run, in the columns of {@link entryLine}. Pure. */
 export function laterEventLine({ at, kind, subject, says, by }: LaterEvent): string {
@@ -10,7 +10,7 @@ export function laterEventLine({ at, kind, subject, says, by }: LaterEvent): str
 export function entryLine({ seq, at, by, fact }: Entry): string {
   const { kind, ...rest } = fact;
   const where = fact.kind === 'checked' ? `${fact.check.node ?? 'cluster'} ${fact.check.at}` : '';
-  const who = 'subject' in rest ? `${rest.subject} ${rest.step}` : where;
+  const who = 'subject' in rest ? `${nodeOfSubject(rest.subject) ?? 'cluster'} ${rest.step}` : where;
   const what = detailOf(fact);
   const stamp = new Date(at).toISOString().slice(0, 19);
   return `${String(seq).padStart(4)}  ${stamp}  ${kind.padEnd(16)}  ${who.padEnd(30)}  ${what}${what === '' ? '' : '  '}(${by})`;

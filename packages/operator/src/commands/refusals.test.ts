@@ -46,3 +46,11 @@ test('the plan after an aborted rollback names the nodes that the run may keep',
   operator.edit({ version: '3' });
   expect((await operator.run('plan')).said).not.toContain('fewer nodes');
 });
+
+test('a killed repair is called a repair, and is not said to be under way', async () => {
+  const operator = await createUpgradedCluster();
+  await interruptions.repair(operator);
+  const { said } = await operator.run('status');
+  expect(said).toMatch(/^unfinished \(repair\): repair to .* no process is executing it/m);
+  expect(said).not.toMatch(/\bheal\b|under way/);
+});

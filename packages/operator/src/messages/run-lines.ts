@@ -10,6 +10,7 @@ import {
 } from '@moult/rolling-upgrade/internal';
 import { orderCauses } from './causes.js';
 import { type Leadership, leadershipLine, leadershipOf } from './leadership.js';
+import { renameRoles, renameRolesInMessage, type RoleNames } from './role-names.js';
 
 /** The renderer's state, used to print each line once and to time the steps. */
 export interface Shown {
@@ -33,6 +34,7 @@ export interface Shown {
   readonly forms: Plan['forms'];
   /** The leadership last shown; null before the first observation. */
   readonly leadership: Leadership | null;
+  readonly roles?: RoleNames;
 }
 
 /** The state before the first event. */
@@ -73,7 +75,10 @@ export function linesFor(
     case 'looked': {
       const leadership = leadershipOf(event.service);
       const said = leadershipLine(shown.leadership, leadership);
-      return { lines: said === null ? [] : [`       ${said}`], shown: { ...now, leadership } };
+      return {
+        lines: said === null ? [] : [`       ${renameRoles(said, shown.roles)}`],
+        shown: { ...now, leadership },
+      };
     }
     case 'recorded':
       return recorded(now, stamp, { at, fact: event.entry.fact });
@@ -166,16 +171,23 @@ function isSkipped({ acted }: Shown, fact: StepFact): boolean {
 }
 
 /** Why a step waits, and how often its bake time has restarted. Pure. */
-export function listWaitReasons({ for: open, restarts }: Wait): readonly string[] {
+function listWaitReasons({ for: open, restarts }: Wait): readonly string[] {
   const reasons = orderCauses(open).map(({ says }) => says);
   if (restarts === undefined) return reasons;
   const restarted = `the bake time has restarted ${restarts.count === 1 ? 'once' : `${String(restarts.count)} times`}`;
   return [...reasons, open.length === 0 ? `${restarted}, last because: ${restarts.because}` : restarted];
 }
 
+/** The reasons of a wait in one line, in the service's terms. Pure. */
+export function describeWait(wait: Wait, roles: RoleNames): string {
+  return listWaitReasons(wait)
+    .map((reason) => renameRolesInMessage(reason, roles))
+    .join('; ');
+}
+
 function waiting(shown: Shown, stamp: string, waits: readonly Wait[]): Lines {
   const said = waits
-    .map((wait) => ({ wait, text: listWaitReasons(wait).join('; ') }))
+    .map((wait) => ({ wait, text: describeWait(wait, shown.roles) }))
     .filter(({ wait, text }) => text !== '' && shown.waiting[key(wait)] !== text);
   return {
     lines: said.map(({ wait, text }) => line(stamp, wait.subject, wait.step, `waits: ${text}`)),

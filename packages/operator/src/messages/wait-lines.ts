@@ -7,7 +7,7 @@ import {
 } from '@moult/rolling-upgrade/internal';
 import { isMemberCause, orderCauses } from './causes.js';
 import { renameRolesInMessage, type RoleNames } from './role-names.js';
-import { listWaitReasons } from './run-lines.js';
+import { describeWait } from './run-lines.js';
 
 /** A wait is shown after this time (ms), which is longer than a boot usually takes, and then at twice this interval. */
 const longWaitMs = 30_000;
@@ -62,7 +62,7 @@ export class WaitLines {
     if (event.kind === 'answered' && event.outcome.kind === 'again')
       return this.#describeIfDue(
         { subject: event.subject, what: event.effect.kind },
-        [event.outcome.because],
+        renameRolesInMessage(event.outcome.because, this.#roles),
         event.at,
       );
     if (event.kind === 'recorded' && event.entry.fact.kind === 'step-passed') {
@@ -75,7 +75,7 @@ export class WaitLines {
   #describeStep(wait: Wait, now: number): readonly WaitLine[] {
     const { subject, step } = wait;
     const faults = this.#takeNewFaults(wait);
-    const due = this.#describeIfDue({ subject, what: step }, listWaitReasons(wait), now);
+    const due = this.#describeIfDue({ subject, what: step }, describeWait(wait, this.#roles), now);
     return due.length > 0 ? due : faults.map((fault) => ({ subject, text: `waiting: ${fault}` }));
   }
 
@@ -92,12 +92,11 @@ export class WaitLines {
 
   #describeIfDue(
     { subject, what }: { readonly subject: string; readonly what: string },
-    reasons: readonly string[],
+    reason: string,
     now: number,
   ): readonly WaitLine[] {
     const span = this.#reminders.measure(`${subject} ${what}`, now, longWaitMs);
     if (span === null) return [];
-    const reason = reasons.map((one) => renameRolesInMessage(one, this.#roles)).join('; ');
     const fallback = what === 'prove' ? 'bake time' : what;
     return [{ subject, text: `waiting for ${span}: ${reason === '' ? fallback : reason}` }];
   }

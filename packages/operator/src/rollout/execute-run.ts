@@ -103,7 +103,7 @@ async function runEngine(
   );
   if (journal === undefined) await raiseToConfiguredMemberMs(runner, ports, plan);
   const notices = new RunNotices(plan, runner.hints);
-  let shown: Shown = { ...nothingShown, forms: plan.forms };
+  let shown: Shown = { ...nothingShown, forms: plan.forms, roles: runner.roleNames };
   for (;;) {
     const next = await events.next();
     if (next.done === true) {

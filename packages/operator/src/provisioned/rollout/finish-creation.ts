@@ -144,7 +144,7 @@ export async function describeCluster(
   const user = requireProvisioning(release).loginUser;
   const route = sshRoute({ ...config, cloud, user, auth: await session.login() });
   const summary = {
-    ...summarise(description, { seen, instances, cautions }, route, config),
+    ...summarise(description, { seen, instances, cautions, roles: release.service.roleNames }, route, config),
     ...summariseDataRepairs(seen, session.hints),
   };
   const repair = repairAdvice(session, await addInitialSize(session, omitNewNodes(description)), seen);

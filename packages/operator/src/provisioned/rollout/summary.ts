@@ -44,6 +44,8 @@ interface NodeLine {
     | 'learner'
     | 'refuses'
     | 'silent';
+  /** The role as the table prints it, in the service's own terms, such as `primary`. */
+  readonly roleName?: string;
   /** Why the member does not respond, if known. */
   readonly because?: string;
   /** Why the member is not healthy. Absent if it is. */
@@ -72,12 +74,13 @@ interface Readings {
   readonly seen: Observation;
   readonly instances: readonly ClusterInstance[];
   readonly cautions: readonly string[];
+  readonly roles?: RoleNames;
 }
 
 /** Summarises a cluster. The route and `config` determine the printed SSH command. Pure. */
 export function summarise(
   description: ClusterDescription,
-  { seen, instances, cautions }: Readings,
+  { seen, instances, cautions, roles }: Readings,
   { reachedAt, login }: SshRoute,
   config: Config,
 ): ClusterSummary {
@@ -95,7 +98,7 @@ export function summarise(
     release: releasesOf(instances) ?? description.release,
     leadership: leadershipLine(null, leadership) ?? noLeadership(seen),
     warnings: [...warningsOf(seen), ...unsafeOf(seen), ...(seen.service.cautions ?? []), ...cautions],
-    nodes: lines,
+    nodes: lines.map((line) => ({ ...line, roleName: describeRole(line.role, line.problems, roles) })),
     ...summariseAgents(seen.service),
     ...(seen.service.facts?.['access control'] === 'on' ? { login: 'asked' } : {}),
     ...(connect === null ? {} : { connect }),

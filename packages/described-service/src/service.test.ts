@@ -86,10 +86,11 @@ describe('observing', () => {
     [{ index: '12 kB' }, 'not a whole number'],
     [{ id: '' }, 'member: status.id has no value'],
     [{ cluster: undefined }, 'same: status.cluster has no value'],
-  ])('a member that reports %j counts as unreachable', async (fields, because) => {
+  ])('a member that reports %j has an answer that does not fit', async (fields, because) => {
     cluster.second = fields;
     expect(await secondAnswer()).toEqual({
       kind: 'silent',
+      isUnfit: true,
       because: expect.stringContaining(because) as string,
     });
   });

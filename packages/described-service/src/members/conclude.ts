@@ -19,6 +19,11 @@ export interface Reported {
   readonly same?: string;
 }
 
+/** A path of the description has no valid value in a member's responses. */
+export class UnfitAnswer extends Error {
+  override readonly name = 'UnfitAnswer';
+}
+
 /** A version without its suffix, and its release series. */
 export function splitVersion(text: string): Record<'series' | 'version', string> | undefined {
   const [, version, series = ''] = /^v?((\d+\.\d+)\.\d+)/.exec(text.trim()) ?? [];
@@ -37,7 +42,7 @@ export function extractReported(description: Description, answers: Answers, addr
     try {
       return source === '{address}' ? [address] : valuesAt(answers, source);
     } catch (cause) {
-      throw new Error(`${key}: ${source} has no value: ${errorMessage(cause)}`, { cause });
+      throw new UnfitAnswer(`${key}: ${source} has no value: ${errorMessage(cause)}`, { cause });
     }
   };
   const {
@@ -52,16 +57,16 @@ export function extractReported(description: Description, answers: Answers, addr
         const source = description[key];
         if (source === undefined) return [];
         const [value = '', second] = list(key, source);
-        if (value === '' || second !== undefined) throw new Error(`${key}: ${source} has no value`);
+        if (value === '' || second !== undefined) throw new UnfitAnswer(`${key}: ${source} has no value`);
         return [[key, value] as const];
       }),
     ),
   };
   const version = splitVersion(full)?.version;
   if (version === undefined)
-    throw new Error(`version: ${description.version} is not a version such as 1.2.3`);
+    throw new UnfitAnswer(`version: ${description.version} is not a version such as 1.2.3`);
   if (!/^(\d+|0x[\da-f]+)$/i.test(position))
-    throw new Error(`position: ${String(description.position)} is not a whole number`);
+    throw new UnfitAnswer(`position: ${String(description.position)} is not a whole number`);
   return {
     ...ids,
     ...findRole(description, answers),

@@ -18,7 +18,7 @@ import {
   toAnswers,
   sendForReply,
 } from './collect.js';
-import { addVersion } from './conclude.js';
+import { addVersion, UnfitAnswer } from './conclude.js';
 import { checkDirectories } from './directories.js';
 import { type CallInput, callText, DescribedMember } from './member.js';
 import { findNoQuorum, needsMajority } from './no-quorum.js';
@@ -237,7 +237,15 @@ async function conclude(
     const problems = findNoQuorum(description, replies);
     // A call fails in arbitrary ways if the server exits meanwhile.
     const because = collected.restarts ?? member.redact(reasonOf(error));
-    state = { ...silenceOf(error), because, node, ...(problems.length > 0 && { problems }) };
+    const isUnfit =
+      error instanceof UnfitAnswer && collected.restarts === undefined && collected.isStarting !== true;
+    state = {
+      ...silenceOf(error),
+      because,
+      node,
+      ...(problems.length > 0 && { problems }),
+      ...(isUnfit && { isUnfit }),
+    };
   }
   trace?.({
     node,

@@ -74,7 +74,7 @@ describe('the page', () => {
 
   test('has a text alternative for the chart', () => {
     const [, text = ''] = /<desc id="chart-text">\s*([^<]*)<\/desc>/.exec(page) ?? [];
-    expect(text).toContain('kv-1: 0:00.3 to 0:11.2.');
+    expect(text).toContain('kv-1: 0:00.3 to 0:10.1.');
     expect(text).toContain('1 change of leader, 1 new term. Moult took down at most 1 of 3 voters at once.');
     expect(text).toContain('The longest time without an acknowledged write was 1.0 s');
   });

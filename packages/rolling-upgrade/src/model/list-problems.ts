@@ -21,7 +21,9 @@ export function listProblems({ node, answer }: Omit<ObservedMember, 'at'>): read
       (one, other) => Number(symptoms.has(one.kind)) - Number(symptoms.has(other.kind)),
     );
   if (answer.kind === 'answered') return [{ kind: 'unknown', message: 'the cause is unknown' }];
-  const { heard, because } = answer;
+  const { heard, because, isUnfit } = answer;
+  if (isUnfit)
+    return [{ kind: 'unfit-answer', message: `its answer does not fit the description: ${because}` }];
   if (heard === undefined) return [{ kind: 'unreachable', message: `it does not answer: ${because}` }];
   return heard === 'no-rights'
     ? [{ kind: 'access-denied', message: `it refuses requests: ${because}` }]

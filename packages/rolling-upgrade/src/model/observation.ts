@@ -231,6 +231,8 @@ export interface MemberSilence {
   readonly kind: 'silent';
   readonly because: string;
   readonly heard?: 'no-rights' | 'learner';
+  /** Set if it has responded, but a path of its description has no valid value in the response. */
+  readonly isUnfit?: true;
   /** The causes that its instance or its log shows. Omitted if none is known. */
   readonly problems?: readonly MemberProblem[];
   /** Present only if it keeps crashing, and a healthy member has checked whether it may stop: the reasons why it must not. */

@@ -26,6 +26,8 @@ export type ProblemKind =
   | 'stopped'
   /** It rejects Moult's login. */
   | 'access-denied'
+  /** Its answer lacks a value that the service's description needs. It may still serve clients. */
+  | 'unfit-answer'
   /** It does not answer Moult, and may still serve clients. */
   | 'unreachable'
   | 'unknown';

@@ -222,6 +222,28 @@ describe('safeToStop', () => {
   });
 
   test.each([
+    [{}, {}, /Reboot its instance/],
+    [{ rebuild: true }, {}, /once its service is stopped$/],
+    [
+      {},
+      { effect: { kind: 'service-call', act: 'send', name: 'drain' } },
+      /after the call "drain", .* may stop$/,
+    ],
+  ])('a reboot of a silent member is suggested only if it can help: %j %j', async (move, sent, says) => {
+    const at = await atStep('take-down', { strategy: 'replace-root-volume' });
+    const decision = at.decide((seen, plan) => {
+      plan.service.checksStop = true;
+      Object.assign(plan.moves[0] ?? {}, move);
+      Object.assign(at.progress.subjects['kv-1']?.steps ?? {}, {
+        'before-stop': { kind: 'passed', ...sent },
+      });
+      silence(seen, 'kv-1');
+    });
+    const reasons = decision.kind === 'wait' ? decision.waits.flatMap((wait) => wait.for) : [];
+    expect(reasons.find(({ on }) => on === 'safe-to-stop')?.says).toMatch(says);
+  });
+
+  test.each([
     ['reports no result', false, 'running', 'wait'],
     ['runs but does not answer', true, 'running', 'wait'],
     ['is stopped already', true, 'stopped', 'act'],

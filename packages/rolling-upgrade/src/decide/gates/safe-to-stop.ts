@@ -8,6 +8,7 @@ import { byNode } from '../../model/index-of.js';
 import type { MemberAnswer } from '../../model/observation.js';
 import type { Plan } from '../../plan/plan.js';
 import { rootGuest } from '../root-site.js';
+import { findSilencingCall } from '../silencing-call.js';
 import type { NodeSite, Situation } from '../site.js';
 
 const hint = '; the check is skipped once its service is stopped';
@@ -23,15 +24,21 @@ export function safeToStop(here: NodeSite): Verdict {
     return notYet(on, `${subject} is not safe to stop: ${objections.join('; ')}${hint}`);
   if (isAlreadyDown(here)) return holds(on, 'the member is down already');
   const answer = answerOf(observation, subject, plan.settings.freshMs);
-  if (answer === null)
-    return notYet(
-      on,
-      `${subject} does not answer, so it is unknown whether it may stop${hint}. Reboot its instance if that hangs`,
-    );
+  if (answer === null) return notYet(on, describeSilence(here));
   const stopBlockers = listBlockers(plan, answer);
   return stopBlockers.length === 0
     ? holds(on, 'it is safe to stop')
     : notYet(on, `${subject} is not safe to stop: ${stopBlockers.join('; ')}${answer.healthy ? '' : hint}`);
+}
+
+/** A reboot helps neither a member that its own call has silenced, nor one whose data is about to be discarded. */
+function describeSilence(here: NodeSite): string {
+  const { subject, move } = here;
+  const call = findSilencingCall(here);
+  if (call !== undefined)
+    return `${subject} stopped answering after the call "${call}", so it is unknown whether it may stop`;
+  const unknown = `${subject} does not answer, so it is unknown whether it may stop${hint}`;
+  return move.rebuild === true ? unknown : `${unknown}. Reboot its instance if that hangs`;
 }
 
 /** Safety rule: data becomes unavailable only if the plan accepts it by name. */

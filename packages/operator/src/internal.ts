@@ -21,6 +21,7 @@ export { accessCommand } from './commands/access/index.js';
 export type { Command } from './commands/command.js';
 export { createCommand } from './commands/create/index.js';
 export { preflightCommand } from './commands/preflight/index.js';
+export { resumeCommand } from './commands/resume/index.js';
 export { rollbackCommand } from './commands/rollback/index.js';
 export { upgradeCommand } from './commands/upgrade/index.js';
 export type { ThrowawayAccess } from './locate/by-definition.js';

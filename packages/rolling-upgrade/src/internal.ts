@@ -55,8 +55,8 @@ export { hasLeader, isDescribed, isUnproved, minBakeMsOf } from './plan/traits.j
 export type { Ruling, DowngradeQuery } from './plan/service-rules.js';
 export type { Effect, Result } from './journal/effect.js';
 export { type Entry, entrySchema, type Fact } from './journal/fact.js';
-export { type Halt, type HaltCause, haltCause } from './journal/halt.js';
 export type { Verdict } from './journal/verdict.js';
+export { type Halt, type HaltCause, haltCause, isMemberFailure } from './journal/halt.js';
 export type { GateName } from './model/gate-name.js';
 export type { Wait } from './decide/decision.js';
 export { replay } from './journal/advance.js';
@@ -94,3 +94,5 @@ export type { Selection } from './plan/repair.js';
 export { describeProblems, listProblems } from './model/list-problems.js';
 export type { MemberProblem, ProblemKind, Remedy } from './model/problem.js';
 export type { VolumeStall } from './model/mounted-volume.js';
+export { selectBlockingNodes } from './decide/failed-members.js';
+export { describeFailures, FailureWatch, listFailures, type MemberFailure } from './model/failures.js';

@@ -3,7 +3,7 @@ import { adoptedTarget } from './adopted-target.js';
 
 test('an adopted cluster that is too large for an Instance Connect Endpoint is refused before it is observed', async () => {
   const session = {
-    account: { via: 'eice-1', folder: '.', clients: {}, cloud: {} },
+    account: { via: 'eice-1', folder: '.', clients: {}, cloud: {}, hints: { other: () => ({}) } },
     cluster: { name: 'kv', nodes: Array.from({ length: 21 }) },
     opened: {},
   };

@@ -1,5 +1,4 @@
 import { join } from 'node:path';
-import { diagnose } from '@moult/rolling-upgrade';
 import {
   describeProblems,
   listProblems,
@@ -16,14 +15,13 @@ import { renameRoles, type RoleNames } from '../messages/role-names.js';
 import { formatNodeHints } from '../messages/ssh-command.js';
 import { sayUnencryptedSnapshots } from '../rollout/local-snapshots.js';
 import type { Described } from '../rollout/managed-cluster.js';
+import { adviseOnAdopted } from './adopted-advice.js';
 import { type AdoptedSession, observeAdopted } from './adopted-target.js';
 import { describeExpiry } from './certificate-ends.js';
 
 /** Prints the health of every member of an adopted cluster. Returns its record and the members' answers. */
-export async function describeMembers(
-  session: AdoptedSession,
-  { subjects, plan, phase }: Progress,
-): Promise<Described> {
+export async function describeMembers(session: AdoptedSession, progress: Progress): Promise<Described> {
+  const { subjects } = progress;
   const { account, cluster } = session;
   const roles = session.opened.roleNames;
   await sayUnencryptedSnapshots(join(account.folder, cluster.name), account.say);
@@ -51,10 +49,7 @@ export async function describeMembers(
     ...dataRepairs,
     certificates: await listCertificates(session, seen.at),
   };
-  if (plan === null || phase.kind !== 'finished' || phase.left.length === 0) return described;
-  const { out, unreachable } = diagnose(plan, seen);
-  if (unreachable === undefined) return described;
-  return { ...described, repair: { out: [...new Set([...phase.left, ...out])], unreachable, problems: [] } };
+  return { ...described, ...adviseOnAdopted(account.hints, progress, seen) };
 }
 
 async function listCertificates({ opened }: AdoptedSession, now: number): Promise<readonly object[]> {

@@ -158,7 +158,7 @@ async function loadAdoptedFinalizer(
       return work({
         connection: session.opened.connection,
         clock: session.opened.observationPorts.clock,
-        observe: async (maxObservations) => (await observeAdopted(session, maxObservations)).service,
+        observe: (maxObservations) => observeAdopted(session, maxObservations),
         deployedVersion: () => Promise.resolve(null),
       });
     },

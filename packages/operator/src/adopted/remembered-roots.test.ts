@@ -189,7 +189,7 @@ test('status advises no rollback while another adopted node is unreachable', asy
   await leaveNodeOut(world);
   world.scenario.world.lose('kv-3');
   await printClusterStatus((await managedOf(world.session)).forCommand('read'));
-  expect(world.lines.at(-1)).toMatch(/^Decide whether to replace kv-3,/);
+  expect(world.lines.slice(-2).join('\n')).toMatch(/^Decide whether to replace kv-3,.*\nnext: .* status$/);
 });
 
 test('an alarm that blocks the rollback after an abort does not lead back to status', async () => {

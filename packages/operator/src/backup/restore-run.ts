@@ -60,22 +60,33 @@ export async function runRestore(leased: LeasedSession, run: RestoreRun): Promis
     } catch (error) {
       signals.leave.throwIfAborted();
       const lost = await nodes.findLost();
-      if (lost.length === 0 || losses === stack.nodes.length) throw addChoices(session, error);
+      if (lost.length === 0 || losses === stack.nodes.length) throw await addChoices(nodes, error);
       for (const { name, instance } of lost)
         session.say(`${name} has lost its instance ${instance}; the restore continues with a new one`);
     }
   }
 }
 
-/** Turns a halt into a choice for the operator. It has no next command, because resuming would meet the same cause again. */
-function addChoices({ hints }: AccountSession, error: unknown): unknown {
+/** Turns a halt into a choice for the operator. Its next command only reads, because resuming would meet the same cause again. */
+async function addChoices({ leased, cluster, members }: RestoreNodes, error: unknown): Promise<unknown> {
+  const { hints } = leased.session;
   if (!(error instanceof CommandFailed) || error.next !== hints.other('restore').text) return error;
-  return CommandFailed.of('restore-unfinished', 3, [
-    error.message,
-    `Decide how to continue. Either remove the cause, and resume: ${hints.other('restore').text}`,
-    'It replaces an instance that you stop, and a data volume that you delete.',
-    `Or give up this source, and then restore another: ${hints.other('restore', '--abandon').text}`,
-  ]);
+  const guests = await cluster.ports.eyes.guests(members.map(({ instance }) => instance)).catch(() => []);
+  const silent = guests.flatMap(({ instance, answer }) => (answer.kind === 'silent' ? instance : []));
+  return CommandFailed.of(
+    'restore-unfinished',
+    3,
+    [
+      error.message,
+      ...(silent.length === 0
+        ? []
+        : [`Decide whether ${silent.join(', ')} hang, and stop only those that do.`]),
+      `Decide how to continue. Either remove the cause, and resume: ${hints.other('restore').text}`,
+      'It replaces an instance that you stop, and a data volume that you delete.',
+      `Or give up this source, and then restore another: ${hints.other('restore', '--abandon').text}`,
+    ],
+    hints.other('status'),
+  );
 }
 
 /** Safety rule: an unreachable instance is not replaced without consent, because the fault may be on the operator's side. */
@@ -85,10 +96,15 @@ async function requireReachable(nodes: RestoreNodes): Promise<void> {
       .scripts(member)
       .open()
       .catch((error: unknown) => {
-        throw CommandFailed.of('member-unhealthy', 4, [
-          `The instance ${member.instance} of ${member.name} is unreachable: ${errorMessage(error)}`,
-          'Decide whether it hangs: check your SSH access first. If it does, stop it, and the same command replaces it.',
-        ]);
+        throw CommandFailed.of(
+          'member-unhealthy',
+          4,
+          [
+            `The instance ${member.instance} of ${member.name} is unreachable: ${errorMessage(error)}`,
+            `Decide whether ${member.instance} hangs: check your SSH access first. If it does, stop it, and the same command replaces it.`,
+          ],
+          nodes.leased.session.hints.other('status'),
+        );
       });
 }
 

@@ -1,6 +1,7 @@
 import { dataPath, runAsRoot, volumeUseCommand } from '@moult/aws/internal';
+import { FailureWatch, listFailures } from '@moult/rolling-upgrade/internal';
 import { type BackupSupport, requireCapability, type RestoreContext } from '@moult/service';
-import { describeCauses } from '../rollout/diagnosis/remedies.js';
+import { describeCauses, refuseFailedMembers } from '../rollout/diagnosis/remedies.js';
 import { readRevokedLogins } from '../provisioned/logins/login-journal.js';
 import { RestoredLogins } from '../provisioned/logins/restored-logins.js';
 import { nodesOf } from '../provisioned/engine/release-of.js';
@@ -114,9 +115,11 @@ export class RestoreStages {
     await nodes.perform('the original settings', (call) =>
       undoRunSettings(nodes.cluster.ports.driver, this.#job.manifest, call),
     );
+    const watch = new FailureWatch();
     this.cautions = await nodes.retry('every member to be healthy', async () => {
       const release = { cluster: description.cluster, nodes: nodesOf(description) };
-      const { service } = await observeUntilHealthy(nodes.cluster.ports, release);
+      const seen = await observeUntilHealthy(nodes.cluster.ports, release);
+      const { service } = seen;
       const unhealthy = nodes.cluster.reach.nodes.filter(
         (name) =>
           !service.members.some(
@@ -124,6 +127,9 @@ export class RestoreStages {
           ),
       );
       if (unhealthy.length === 0) return service.cautions ?? [];
+      // The restore replaces a lost instance itself, and a member that is copying the data may still count as stale.
+      const failures = listFailures(seen).filter(({ kind }) => !/^instance-|^stale-data$/.test(kind));
+      refuseFailedMembers(watch.confirm(seen.at, failures), nodes.leased.session.hints);
       const causes = new Set([
         ...service.unsafe.map(({ because }) => because),
         ...describeCauses({ service }),

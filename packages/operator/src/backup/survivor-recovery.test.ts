@@ -159,7 +159,7 @@ test.each<[string, (account: FailingAccount) => unknown, string | undefined, str
 test('the source cannot change once loading has begun', async () => {
   const account = await beginWithTwo(9, 10);
   account.onStep = (step) => step !== 'load i-2';
-  await expect(recover(account)).rejects.toMatchObject({ exitCode: 3, next: undefined });
+  await expect(recover(account)).rejects.toMatchObject({ exitCode: 3, next: 'npx infra-v1 status' });
   expect(account.contents.get('consul-3')?.history).toBe('original');
   await expect(recover(account, 'consul-1')).rejects.toMatchObject({ exitCode: 4 });
   await abandonRestore(account.session);
@@ -173,7 +173,7 @@ test('a restore does not replace an instance that is merely unreachable', async 
   account.findMachine('consul-3').isReachable = false;
   await expect(restore(account.session, newest)).rejects.toMatchObject({
     reasons: ['member-unhealthy'],
-    next: undefined,
+    next: 'npx infra-v1 status',
   });
   expect([account.steps, account.machines.length]).toEqual([[], 3]);
 });

@@ -7,9 +7,9 @@ import { clusterRecords, listRecords } from '../state/records.js';
 import * as expiry from '../provisioned/rollout/expired-certificates.js';
 import { recordsLocation, recordsOf } from '../provisioned/session/cluster-session.js';
 import type { SimulatedOperator } from '../testing/simulated-operator.js';
+import { followAdvice } from '../testing/follow-advice.js';
 import {
   createUpgradedCluster,
-  followAdvice,
   interruptions,
   readVersions,
   runUntil,
@@ -194,7 +194,9 @@ test.each(['upgrade', 'rollback', 'resize', 'rotation'] as const)(
       time.pass(60_000);
     }
     expect(await followAdvice(operator, 'status')).toContain('restore: 0');
-    expect(await readVersions(operator)).toEqual(kind === 'rollback' ? ['1', '1', '1'] : ['2', '2', '2']);
+    // The abandoned upgrade has left nodes that differ, so the advice finishes it.
+    const version = kind === 'rollback' ? '1' : kind === 'upgrade' ? '3' : '2';
+    expect(await readVersions(operator)).toEqual([version, version, version]);
   },
 );
 

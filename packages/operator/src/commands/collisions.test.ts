@@ -2,9 +2,9 @@ import { S3RestoreJournal } from '@moult/aws/internal';
 import { expect, test } from 'vitest';
 import { recordsLocation } from '../provisioned/session/cluster-session.js';
 import { SimulatedOperator } from '../testing/simulated-operator.js';
+import { followAdvice } from '../testing/follow-advice.js';
 import {
   createUpgradedCluster,
-  followAdvice,
   interruptions,
   readVersions,
   runUntil,
@@ -16,7 +16,7 @@ const allOf = (version: string) => [version, version, version];
 test('a halted rotation advises no rollback, and refuses one', async () => {
   const operator = await createUpgradedCluster();
   const halt = await runUntilHalt(operator, 'renew-certificates');
-  expect(halt).toMatchObject({ exitCode: 3, next: 'resume' });
+  expect(halt).toMatchObject({ exitCode: 3, next: 'status' });
   expect(halt.said + (await operator.run('status')).said).not.toMatch(/rollback/);
   expect(await operator.run('rollback')).toMatchObject({
     exitCode: 4,

@@ -1,12 +1,8 @@
 import { expect, test } from 'vitest';
 import { operationKinds } from '../state/admit.js';
 import type { SimulatedOperator } from '../testing/simulated-operator.js';
-import {
-  createUpgradedCluster,
-  followAdvice,
-  interruptions,
-  readVersions,
-} from '../testing/unfinished-operations.js';
+import { followAdvice } from '../testing/follow-advice.js';
+import { createUpgradedCluster, interruptions, readVersions } from '../testing/unfinished-operations.js';
 
 type Kind = (typeof operationKinds)[number];
 
@@ -95,9 +91,11 @@ test.each(selectCases(commands))(
     expect((await operator.run('status')).status?.unfinished?.map((one) => one.kind)).toEqual([kind]);
     const theirs = operator.definition;
     operator.edit(edits[command] ?? {});
-    const log = await followAdvice(operator, command in edits ? 'apply' : command, (exitCode) => {
+    const exitCodes: number[] = [];
+    const log = await followAdvice(operator, command in edits ? 'apply' : command, ({ exitCode }) => {
+      exitCodes.push(exitCode);
       // The operator takes back an edit that was refused.
-      if (exitCode === 4) operator.definition = theirs;
+      if (exitCodes[0] === 4) operator.definition = theirs;
     });
     await expectHealth(operator, kind, command, log);
   },

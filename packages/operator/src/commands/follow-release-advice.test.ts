@@ -71,7 +71,7 @@ async function follow(operator: SimulatedReleases, first: string, log: string[])
       expect(service.leader === null || intact.length < nodes.length - 1, log.join('\n')).toBe(true);
       return false;
     }
-    if (next === undefined && said.includes('Decide ')) {
+    if (/Decide .*^next: [^\n]* (status|logs )/ms.test(said)) {
       line = decide(operator, said) ?? status;
       continue;
     }
@@ -142,10 +142,10 @@ test.each([
     for (const machine of world.cloud.machines.values())
       if (machine.node === node && machine.service === 'running') machine.lost = true;
   };
-  expect(await readNext(operator, `${release} ${command}`)).toBe('resume');
+  expect(await readNext(operator, `${release} ${command}`)).toBe('status');
   operator.onStep = () => undefined;
   expect(await readNext(operator, `${release} abort`)).toBe('status');
-  expect(await readNext(operator, `${release} status`)).toBeUndefined();
+  expect(await readNext(operator, `${release} status`)).toBe('status');
   if (command === 'upgrade') {
     operator.scenario.rules.versionPath = () => ({ kind: 'refused', because: 'a member is out' });
     expect(await readNext(operator, `${release} upgrade`)).toBe('status');
@@ -178,5 +178,5 @@ test('an abort names a node that failed outside the run', async () => {
   breakNode(operator.scenario, 'kv-4', 'terminated');
   const said = await operator.run('npx infra-v2 abort');
   expect(said).toContain('unhealthy or unreachable: kv-4');
-  expect(said).toContain('next: npx infra-v2 status');
+  expect(said).toContain('next: npx infra-v2 replace kv-4');
 });

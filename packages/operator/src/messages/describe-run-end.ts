@@ -139,10 +139,7 @@ export function describeAbort(
   if (left.length === 0) return ['aborted: the run left no node out.'];
   const out = left.filter((node) => unhealthy.includes(node));
   if (out.length > 0) return [`aborted; still out: ${out.join(', ')}.`];
-  return [
-    `aborted before ${left.join(', ')} was verified.`,
-    'It is healthy now. If its old instance still exists, the next run replaces the node again, and removes that instance.',
-  ];
+  return [`aborted before ${left.join(', ')} was verified.`, 'It is healthy now.'];
 }
 
 /** The steps that wait for members to become healthy. A member's problem need not be why any other step has timed out. */

@@ -46,7 +46,7 @@ export async function reportFinalization(
   }
   if (runUnderWay(cluster.last) !== null) return { state: 'none' };
   const pending = await finalizer.withMembers(async (members) =>
-    sayPending(cluster.runner, finalizer.finalization, await members.observe(1)),
+    sayPending(cluster.runner, finalizer.finalization, (await members.observe(1)).service),
   );
   return pending === null ? { state: 'none' } : { state: 'pending', ...pending, next };
 }

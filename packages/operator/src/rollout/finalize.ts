@@ -2,6 +2,8 @@ import { type FinalizationEntry, S3FinalizationJournal } from '@moult/aws/intern
 import {
   describeProblems,
   errorMessage,
+  FailureWatch,
+  listFailures,
   listProblems,
   type Outcome,
   type ObservedService,
@@ -16,6 +18,7 @@ import {
 import { cautionLine } from '../messages/plan-lines.js';
 import { adoptedBackups, chooseBackup, warnInPrompt } from './backup-choice.js';
 import type { Confirm } from './confirm-write-loss.js';
+import { refuseFailedMembers } from './diagnosis/remedies.js';
 import { observeCurrentRun, type ObservedRun } from '../state/current-run.js';
 import {
   describeUnfinished,
@@ -124,7 +127,7 @@ async function assess(finalizing: Finalizing): Promise<Assessment> {
   const { records, runner, members, finalization } = finalizing;
   const last = await observeCurrentRun(records);
   const begun = unfinishedFinalization(await readFinalizations(records));
-  const seen = await members.observe();
+  const { service: seen } = await members.observe();
   const [serviceVersion = ''] = runningVersions(seen);
   const resumed = begun?.serviceVersion === serviceVersion ? begun : null;
   const pending = finalization.pending(seen);
@@ -255,11 +258,14 @@ async function applyAndVerify(
     runner.say(line);
     deadline = clock.now() + limitMs;
   });
+  const watch = new FailureWatch();
   let outcome = await request();
   if (outcome.kind === 'refused') return outcome;
   for (;;) {
     if (outcome.kind === 'refused') return { kind: 'unfinished', because: outcome.because };
-    const seen = await members.observe(1);
+    const observation = await members.observe(1);
+    const seen = observation.service;
+    refuseFailedMembers(watch.confirm(observation.at, listFailures(observation)), runner.hints);
     const [blocker] = memberBlockers(seen, connection.nodes, serviceVersion);
     if (blocker === undefined && outcome.kind === 'done' && finalization.pending(seen) === null)
       return { kind: 'verified' };

@@ -11,7 +11,6 @@ import type {
   RunEnd,
   RunEvent,
   Selection,
-  ObservedService,
 } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection, Finalization, KeyValueClient, MarkerWrites } from '@moult/service';
 import type { NextStep } from '@moult/service/internal';
@@ -80,6 +79,14 @@ export interface RepairAdvice {
   readonly out: readonly string[];
   /** The nodes that a rollout would replace only because they do not answer. Absent if there are none. */
   readonly unreachable?: readonly string[];
+  /** The nodes that do not recover by themselves. Absent if there are none. */
+  readonly failed?: readonly string[];
+  /** The running instances that do not answer. Absent if there are none. */
+  readonly silentInstances?: readonly string[];
+  /** The instances that are stopped. Absent if there are none. */
+  readonly stoppedInstances?: readonly string[];
+  /** The node whose service keeps failing, if the next repair tries a new machine for it. */
+  readonly trial?: string;
   readonly problems: readonly string[];
   /** The command for the next repair. Absent if the operator must wait or decide. */
   readonly next?: NextStep;
@@ -89,9 +96,22 @@ export interface RepairAdvice {
   readonly comesFirst?: boolean;
 }
 
+/** The releases in which the nodes differ and their spare instances, with the command that aligns them. */
+export interface Differences {
+  readonly problems: readonly string[];
+  readonly next: NextStep;
+}
+
+/** The advice that follows from an observation of the nodes. */
+export interface NodeAdvice {
+  readonly repair: RepairAdvice;
+  readonly differences?: Differences | undefined;
+}
+
 /** The fields of `status --json` that describe the members. */
 export type Described = object & {
   readonly repair?: RepairAdvice | undefined;
+  readonly differences?: Differences | undefined;
   readonly rejectedLogins?: readonly RejectedLogin[];
 };
 
@@ -107,7 +127,7 @@ export interface Members {
   readonly connection: ClusterConnection;
   readonly clock: Clock;
   /** Observes every member. It tries again until each unhealthy one has failed `maxObservations` times. Default: a few times. */
-  observe(maxObservations?: number): Promise<ObservedService>;
+  observe(maxObservations?: number): Promise<Observation>;
   /** Reads the service version that a replacement node would run. Null for an adopted cluster, where Moult launches no instances. */
   deployedVersion(): Promise<string | null>;
 }
@@ -216,8 +236,8 @@ export interface Deployment {
   recheck(plan: Plan): Promise<{ readonly target: Target; readonly pending: readonly string[] | null }>;
   /** Performs the final steps after a completed run, such as enabling authentication or pruning snapshots. */
   finish(plan: Plan, last: ObservedRun): Promise<void>;
-  /** Returns the repair that an observation calls for. Omit if Moult does not repair these nodes. */
-  adviseRepair?(seen: Observation): Promise<RepairAdvice>;
+  /** Returns the advice that an observation calls for. Omit if Moult does not repair these nodes. */
+  adviseOnNodes?(seen: Observation): Promise<NodeAdvice>;
   readonly report: ReportSource;
   readonly roleNames?: RoleNames;
 }

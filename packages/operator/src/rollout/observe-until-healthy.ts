@@ -1,6 +1,8 @@
 import { gather } from '@moult/rolling-upgrade';
 import {
   errorMessage,
+  FailureWatch,
+  listFailures,
   excuseLagBehindStall,
   isMajorityDown,
   listStalledNodes,
@@ -65,7 +67,7 @@ type Target = Pick<Release, 'cluster' | 'nodes'> & Partial<Pick<Release, 'strate
 /**
  * Observes a cluster for a plan. Retries with longer deadlines while a member is unreachable or unhealthy although its instance is running, until it has failed
  * `maxObservations` times in a row. Failures are counted per member, so that a member that is down does not use up the retries of the
- * others. If members keep flapping, it gives up after twice as many observations. A time limit ends the retries sooner.
+ * others. If members keep flapping, it gives up after twice as many observations. A time limit or a failed member ends the retries sooner.
  */
 export function observeUntilHealthy(
   ports: ExtensiblePorts,
@@ -88,6 +90,7 @@ async function observeRepeatedly(
 ): Promise<Observation> {
   // Only a caller that waits longer than usual expects members to return meanwhile.
   const isPatient = maxObservations > defaultObservations;
+  const watch = new FailureWatch();
   let failures: ReadonlyMap<string, number> = new Map();
   let seen = excuseLagBehindStall(await gather(ports, release));
   for (let observationCount = 1; ; observationCount += 1) {
@@ -100,6 +103,8 @@ async function observeRepeatedly(
       ([node, count]) => count >= maxObservations || explained.includes(node),
     );
     if (isConfirmed || observationCount === 2 * maxObservations) return seen;
+    if (isPatient && watch.confirm(seen.at, listFailures(await addCauses(ports, seen))).length > 0)
+      return seen;
     const extraMs = Math.min(observationCount * extraStepMs, maxExtraMs);
     const next = await observeAgain(ports, release, seen, extraMs);
     if (next === null) return seen;

@@ -1,5 +1,12 @@
 import type { RunRecord } from '@moult/aws/internal';
-import type { Entry, Halt, Plan, RunEnd } from '@moult/rolling-upgrade/internal';
+import {
+  type Entry,
+  type Halt,
+  nothingYet,
+  type Plan,
+  replay,
+  type RunEnd,
+} from '@moult/rolling-upgrade/internal';
 import { describeCauses } from './diagnosis/remedies.js';
 import { readEntries } from '../state/current-run.js';
 import { CommandStopped, type Outcome } from '../messages/outcome.js';
@@ -25,8 +32,9 @@ export async function explainHalt(
     readEntries(records, run).catch(() => []),
     observeCauses(deployment).catch(() => null),
   ]);
+  const progress = { ...replay(nothingYet, entries), plan, phase: end };
   const own = explainRunEnd(end, hints, hints.other('status'), { entries, roles });
-  const advice = adviseStoppedRun(hints, { plan, phase: end }, found?.repair);
+  const advice = adviseStoppedRun(hints, progress, found?.repair);
   const outcome = {
     ...own,
     ...advice,
@@ -59,7 +67,7 @@ function addAdvice(halt: Halt, { lines, next }: Outcome): Halt {
 async function observeCauses(
   deployment: Deployment,
 ): Promise<{ readonly causes: readonly string[]; readonly repair: RepairAdvice } | null> {
-  if (deployment.adviseRepair === undefined) return null;
+  if (deployment.adviseOnNodes === undefined) return null;
   const seen = await deployment.report.observe();
-  return { causes: describeCauses(seen), repair: await deployment.adviseRepair(seen) };
+  return { causes: describeCauses(seen), repair: (await deployment.adviseOnNodes(seen)).repair };
 }

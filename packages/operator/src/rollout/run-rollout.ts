@@ -1,17 +1,8 @@
 import type { RunRecord } from '@moult/aws/internal';
 import { describeIntent, type TestWrites } from '@moult/report/internal';
-import { countNodesAfter, diagnose } from '@moult/rolling-upgrade';
 import { errorMessage, type Observation, type RunEnd } from '@moult/rolling-upgrade/internal';
-import type { NextStep } from '@moult/service/internal';
-import { describeCauses } from './diagnosis/remedies.js';
 import { CommandStopped, type Outcome, stopCodes } from '../messages/outcome.js';
-import {
-  describeAbort,
-  explainRunEnd,
-  isDone,
-  createRunStop,
-  undoLines,
-} from '../messages/describe-run-end.js';
+import { isDone, createRunStop } from '../messages/describe-run-end.js';
 import { runPlanLines, shortPlanLines } from '../messages/plan-lines.js';
 import type { CommandEnd } from './report/run-report.js';
 import { writeReport } from './report/write-report.js';
@@ -26,15 +17,15 @@ import {
   runToResume,
 } from '../state/current-run.js';
 import { nameRun } from '../state/describe-operation.js';
-import { chooseStep, formatStep } from '../state/next-step.js';
 import { readSecretsNote } from '../state/secrets-note.js';
-import { findPurpose, readUnfinished } from '../state/unfinished.js';
-import { guardLease, type OperationScope } from '../state/with-operation.js';
+import { findPurpose } from '../state/unfinished.js';
+import { guardLease } from '../state/with-operation.js';
 import { executeRun, type RunToExecute } from './execute-run.js';
 import { sayPending } from './finalization-state.js';
 import type { Deployment, PlannedRollout, Target, AdmittedCluster } from './managed-cluster.js';
 import { readPlanNames } from './plan-names.js';
-import { findUndecidedNodes, recoveryCommand, omitRollback } from './recovery-command.js';
+import { omitRollback } from './recovery-command.js';
+import { explainAbort } from './report-abort.js';
 import { adaptHalts, explainHalt } from './report-halt.js';
 import { verifyConverged } from './verify-converged.js';
 import { sayDetails } from '../messages/say-details.js';
@@ -195,7 +186,7 @@ async function conclude(
     return {};
   }
   if (end.kind === 'finished' && !isDone(end))
-    return concludeAbort(cluster, deployment, { end, plan, record });
+    return explainAbort(cluster, deployment, { end, plan, record });
   if (end.kind === 'halted')
     return explainHalt(cluster, deployment, { run, plan, end: omitRollback(end, record) });
   if (!isDone(end)) return { stop: createRunStop(runner, end, runner.hints.other('status')) };
@@ -208,52 +199,4 @@ async function conclude(
   }
   await deployment.finish(plan, last);
   return {};
-}
-
-/** Describes the end of an aborted run. The nodes are observed first, because the journal knows only those that the run has stopped. */
-async function concludeAbort(
-  { runner, records, context, scope }: AdmittedCluster,
-  deployment: Deployment,
-  {
-    end,
-    plan,
-    record,
-  }: Pick<CurrentRollout, 'plan' | 'record'> & { readonly end: RunEnd & { kind: 'finished' } },
-): ReturnType<typeof conclude> {
-  const status = runner.hints.other('status');
-  const known = await Promise.all([deployment.report.observe(), observeCurrentRun(records)]).catch(
-    () => null,
-  );
-  if (known === null) return { stop: createRunStop(runner, end, status) };
-  const [after, { progress }] = known;
-  const diagnosis = diagnose(
-    { ...plan, nodes: plan.nodes.slice(0, plan.resize && countNodesAfter(plan, progress)) },
-    after,
-  );
-  const others = diagnosis.out.filter((node) => !end.left.includes(node));
-  if (others.length > 0) runner.say(`unhealthy or unreachable: ${others.join(', ')}`);
-  for (const line of undoLines(progress.undos, 'The next upgrade or rollback undoes it')) runner.say(line);
-  for (const line of describeCauses(after)) runner.say(line);
-  const hasOtherCure =
-    diagnosis.damaged !== undefined || (plan.intent === 'heal' && diagnosis.troubled !== undefined);
-  const isClear =
-    others.length === 0 && !hasOtherCure && findUndecidedNodes(progress, diagnosis).length === 0;
-  const next =
-    end.left.length === 0 ? await adviseAfterAbort(scope, record) : recoveryCommand(record, context);
-  const outcome = explainRunEnd(end, runner.hints, isClear ? next : status, {});
-  return {
-    stop: new CommandStopped('needs-operator', { ...outcome, lines: describeAbort(end.left, diagnosis.out) }),
-    after,
-  };
-}
-
-/** The abort of a rotation's run leaves the rotation unfinished. */
-async function adviseAfterAbort(
-  scope: OperationScope,
-  { purpose }: CurrentRollout['record'],
-): Promise<NextStep> {
-  const all = purpose === 'rotation' ? await readUnfinished(scope).catch(() => []) : [];
-  const rotation = all.find(({ kind }) => kind === 'rotation');
-  if (rotation === undefined) return scope.hints.other('plan');
-  return formatStep(chooseStep(rotation, scope.request, all), scope.hints);
 }

@@ -12,9 +12,10 @@ import type { OperationScope } from '../state/with-operation.js';
 import { type Outcome, reportOutcome } from '../messages/outcome.js';
 import { type FinalizationStatus, reportFinalization } from './finalization-state.js';
 import { adviseLoginsDuringRun } from './login-status.js';
-import type { Described, RepairAdvice, AdmittedCluster } from './managed-cluster.js';
+import { adviseAfterAbort, adviseRepair } from './idle-advice.js';
+import type { Described, AdmittedCluster } from './managed-cluster.js';
 import type { CommandContext } from './next-action.js';
-import { findUndecidedNodes, recoveryCommand, omitRollback } from './recovery-command.js';
+import { omitRollback } from './recovery-command.js';
 import { isOngoing, type Situation } from './situation.js';
 import { adviseStoppedRun } from './stopped-run-advice.js';
 
@@ -48,17 +49,22 @@ export async function printClusterStatus<Details extends Described>(
   // The commands of a stopped run follow the members, because they depend on them.
   const { next, also = [], ...lastRun } = describeLastRun(last, runner.hints, runner.roleNames);
   report(lastRun);
-  if (situation.kind !== 'aborted-incomplete') report(describeSituation(situation, context));
+  const { next: resuming, ...state } = describeSituation(situation, context);
+  if (situation.kind !== 'aborted-incomplete') report(state);
   const details = await cluster.describe();
   const { repair } = details;
-  report(adviseStoppedRun(runner.hints, readStop(last), repair) ?? { lines: [], next, also });
-  report(adviseRepair(situation, context, repair, findUndecidedNodes(progress, repair)));
+  report(describeDifferences(situation, details));
+  const stopped = isOngoing(situation) ? (next ?? resuming) : undefined;
+  const corrected = stopped && adviseStoppedRun(runner.hints, readStop(last), repair);
+  report(corrected ?? { lines: [], next: stopped, also });
+  report(adviseRepair(situation, context, repair, progress));
   const isIdle =
     !isOngoing(situation) && repair?.out.length === 0 && outcomes.every((one) => one.next === undefined);
   const listed = listUnfinished(unfinished, scope);
   report(adviseUnfinished(listed, isIdle));
   const finalization = await reportFinalization(cluster, repair);
   report(adviseLoginsDuringRun(situation, outcomes, details.rejectedLogins));
+  report(adviseLast(runner.hints, situation, outcomes, details));
   return {
     situation: situation.kind,
     run: pointer.record,
@@ -70,9 +76,31 @@ export async function printClusterStatus<Details extends Described>(
   };
 }
 
-function readStop({ progress, pointer: { record } }: ObservedRun): Pick<Progress, 'phase' | 'plan'> {
-  const { plan, phase } = progress;
-  return { plan, phase: phase.kind === 'halted' && record !== null ? omitRollback(phase, record) : phase };
+/** The nodes are expected to differ during a run. */
+function describeDifferences(situation: Situation, { differences }: Described): Outcome {
+  return { lines: isOngoing(situation) ? [] : (differences?.problems ?? []) };
+}
+
+function readStop({ progress, pointer: { record } }: ObservedRun): Progress {
+  const { phase } = progress;
+  return phase.kind === 'halted' && record !== null
+    ? { ...progress, phase: omitRollback(phase, record) }
+    : progress;
+}
+
+/**
+ * Ensures a next command while the nodes differ, a spare instance runs or a member is down. If the operator has to wait or decide, that
+ * command only reads.
+ */
+function adviseLast(
+  hints: CommandHints,
+  situation: Situation,
+  earlier: readonly Outcome[],
+  { repair, differences }: Described,
+): Outcome {
+  if (earlier.some(({ next }) => next !== undefined)) return { lines: [] };
+  const isWaiting = (repair?.out.length ?? 0) > 0 || (isOngoing(situation) && differences !== undefined);
+  return { lines: [], next: isWaiting ? hints.other('status') : differences?.next };
 }
 
 /** An entry of `unfinished` in `status --json`. */
@@ -100,50 +128,6 @@ function adviseUnfinished(all: readonly UnfinishedStatus[], isIdle: boolean): Ou
   const lines = all.map(({ kind, message }) => `unfinished (${kind}): ${message}`);
   const urgent = all.find(({ kind }) => kind !== 'resize-cleanup');
   return { lines, next: isIdle && !hasOwnAdvice ? urgent?.next : undefined };
-}
-
-/**
- * Returns the nodes' problems and the next command. Empty during an unfinished run, whose own status has the next command. `undecided` are
- * the unreachable nodes that a rollout must not replace without a decision. Pure.
- */
-export function adviseRepair(
-  situation: Situation,
-  context: Parameters<typeof describeSituation>[1],
-  repair: RepairAdvice | undefined,
-  undecided: readonly string[],
-): Outcome {
-  if (isOngoing(situation)) return { lines: [] };
-  const lines = repair?.problems ?? [];
-  if (situation.kind === 'aborted-incomplete' && !precedesRecovery(situation.record, repair)) {
-    const left = situation.left.filter((node) => repair?.out.includes(node) ?? true);
-    const abort = adviseAfterAbort({ ...situation, left }, context, undecided);
-    if (left.length > 0) return { ...abort, lines: [...lines, ...abort.lines] };
-  }
-  if (situation.kind === 'no-machines') return { lines, next: context.hints.by(context.release, 'create') };
-  return { lines, next: repair?.next };
-}
-
-/** A rollback may cure a service that fails on a new image, but repeating a repair would only launch another machine. */
-function precedesRecovery(
-  { intent }: { readonly intent: string },
-  repair: RepairAdvice | undefined,
-): boolean {
-  return repair?.comesFirst === true || (intent === 'heal' && repair?.cure === 'inspect');
-}
-
-function adviseAfterAbort(
-  { left, record }: Extract<Situation, { readonly kind: 'aborted-incomplete' }>,
-  context: Parameters<typeof describeSituation>[1],
-  undecided: readonly string[],
-): Outcome {
-  const [out, next] = [`still out: ${left.join(', ')}`, recoveryCommand(record, context)];
-  if (undecided.length === 0) return { lines: [out], next };
-  return {
-    lines: [
-      out,
-      `Decide whether to replace ${undecided.join(', ')}, which may still serve clients. Only then run: ${next.text}`,
-    ],
-  };
 }
 
 /** Describes the states that the journal does not show, such as a cluster that does not exist yet. Pure. */

@@ -32,13 +32,17 @@ export async function verifyConverged(
     );
     return again.seen;
   }
-  const moves = again.kind === 'planned' ? again.plan.moves : [];
-  const left = [...(pending ?? []), ...moves.map(({ node, because }) => `${node}: ${because}`)];
+  const { moves = [], spares = [] } = again.kind === 'planned' ? again.plan : {};
+  const left = [
+    ...(pending ?? []),
+    ...moves.map(({ node, because }) => `${node}: ${because}`),
+    ...spares.map((id) => `${id} is a spare instance`),
+  ];
   throw CommandFailed.of(
     'not-converged',
     3,
     `The run has finished, but the cluster has not converged: ${left.join('; ')}.`,
-    hints.other('plan'),
+    hints.other(moves.length + spares.length > 0 ? 'status' : 'plan'),
   );
 }
 

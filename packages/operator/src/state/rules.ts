@@ -98,6 +98,12 @@ export const whileNew: Condition<OperationOf<'restore'>> = {
   decide: ({ entry }) => (entry.stage === 'create' ? 'allowed' : 'refused'),
 };
 
+/** In its last stage, a restore has loaded and started every member, and only waits for them. */
+export const onceLoaded: Condition<OperationOf<'restore'>> = {
+  says: 'Allowed only while the restore is creating the cluster, or once it has started the members with the restored data.',
+  decide: ({ entry }) => (entry.stage === 'create' || entry.stage === 'finish' ? 'allowed' : 'refused'),
+};
+
 /** A restore resumes only a creation that it has begun itself. */
 export const ownCreate: Condition = {
   says: 'Resumes a creation that the restore began, and is refused during any other.',

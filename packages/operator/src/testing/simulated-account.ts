@@ -3,7 +3,7 @@ import * as publicAws from '@moult/aws';
 import * as aws from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { Ports } from '@moult/rolling-upgrade';
-import { defaultSettings, type ObservedVolume } from '@moult/rolling-upgrade/internal';
+import { defaultSettings, type ObservedService, type ObservedVolume } from '@moult/rolling-upgrade/internal';
 import type { Hands, Scenario } from '@moult/rolling-upgrade/simulator';
 import { MemoryJournal } from '@moult/rolling-upgrade/testing';
 import { basename } from 'node:path/posix';
@@ -15,6 +15,7 @@ import * as preflight from '../provisioned/preflight/check-account.js';
 import * as fileSystems from '../provisioned/rollout/grow-file-systems.js';
 import * as connections from '../provisioned/engine/open-cluster.js';
 import { type ClusterSession, recordsOf } from '../provisioned/session/cluster-session.js';
+import type { ExtensiblePorts } from '../rollout/observe-until-healthy.js';
 import { journalOf } from '../state/current-run.js';
 import type { AwsAnswers } from './aws-clients.js';
 import { answerSsm } from './memory-parameters.js';
@@ -25,6 +26,7 @@ import {
   stateKey,
   terraformState,
 } from './recorded-session.js';
+import { inspectUnits } from './simulated-units.js';
 import { description, instances } from './test-session.js';
 
 /** Several times the calls of the longest command. Vitest's timeout cannot stop a simulation, which never yields to a timer. */
@@ -187,7 +189,8 @@ export class SimulatedAccount {
     const run = (): Promise<object> => Promise.resolve({ code: 0, stdout: '', stderr: '' });
     const forward = (): Promise<object> => Promise.resolve({});
     const secrets = (): Promise<ReadonlyMap<string, string>> => Promise.resolve(new Map());
-    const open = (ports: Ports, { nodes }: ClusterDescription): never => {
+    const addProblems = (seen: ObservedService): ObservedService => inspectUnits(this.#scenario, seen);
+    const open = (ports: Ports & ExtensiblePorts, { nodes }: ClusterDescription): never => {
       const reach = { nodes: nodes.map(({ name }) => name), run, forward, secrets };
       return {
         ports,
@@ -197,10 +200,17 @@ export class SimulatedAccount {
       } as never;
     };
     vi.spyOn(connections, 'openForObservation').mockImplementation((target) =>
-      open(this.hands.ports, target.description),
+      open(
+        { ...this.hands.ports, inspect: (seen) => Promise.resolve(addProblems(seen)) },
+        target.description,
+      ),
     );
     vi.spyOn(connections, 'openCluster').mockImplementation((target) => {
-      const ports = { ...this.hands.ports, journal: journalOf(recordsOf(this.session), target.run) };
+      const ports = {
+        ...this.hands.ports,
+        addProblems,
+        journal: journalOf(recordsOf(this.session), target.run),
+      };
       const { plan, clients } = target;
       return open(
         plan === undefined ? ports : withVolumeUse(ports, clients.ec2Reads, plan),

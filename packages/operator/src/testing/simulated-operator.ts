@@ -1,4 +1,5 @@
-import { Scenario } from '@moult/rolling-upgrade/simulator';
+import { Scenario, simRules } from '@moult/rolling-upgrade/simulator';
+import type { ServiceRules } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
 import { vi } from 'vitest';
 import {
@@ -109,12 +110,14 @@ export class SimulatedOperator {
   onPrompt: (() => Promise<unknown>) | undefined;
   /** The confirmation prompts so far. */
   readonly prompts: string[] = [];
+  /** The engine's settings in the definition. */
+  settings: typeof simulatedSettings = simulatedSettings;
   #interrupt = new AbortController();
   #holders = 0;
 
   /** Creates a healthy cluster of version 1. `mostNodes` is the largest size that it can have. */
-  constructor(nodes = 3, mostNodes: number = nodes) {
-    this.scenario = new Scenario({ seed: 1, nodes: mostNodes, established: nodes });
+  constructor(nodes = 3, mostNodes: number = nodes, rules: ServiceRules = simRules()) {
+    this.scenario = new Scenario({ seed: 1, nodes: mostNodes, established: nodes, rules });
     const service = { name: 'consul', version: '1', settings: {} };
     this.definition = resolved('1', {
       name: 'consul',
@@ -129,6 +132,7 @@ export class SimulatedOperator {
     this.service = new SimulatedService(this.scenario, (step) => {
       this.onStep(step);
       this.#interrupt.signal.throwIfAborted();
+      return this.account.hands.touch(0, () => undefined);
     });
     const record = { version: 1, current, previous: null, direction: 'forward' };
     this.account.store.objects.set('moult/prod/consul/definition.json', JSON.stringify(record));
@@ -156,6 +160,11 @@ export class SimulatedOperator {
     this.#interrupt.abort(CommandFailed.of('interrupted', 130, 'Interrupted.'));
   }
 
+  /** Ends the current command as SIGKILL does: it releases no lease. Its exit code is 137. */
+  kill(): void {
+    this.account.hands.nextCall = 'killed';
+  }
+
   /** Runs a command line without the program and the environment, such as `replace kv-1 --rebuild`. */
   async run(line: string): Promise<CommandEnd> {
     const [name = '', ...args] = line.split(' ');
@@ -174,11 +183,13 @@ export class SimulatedOperator {
         exitCode: 0,
         result,
         reasons: [],
-        next: formatStep(status?.next ?? null),
+        next: formatStep(status === undefined ? findPrintedStep(lines) : status.next),
         said: lines.join('\n'),
         ...(status && { status }),
       };
     } catch (error) {
+      if (this.account.hands.nextCall === 'killed')
+        return { exitCode: 137, reasons: [], next: null, said: lines.join('\n') };
       if (!(error instanceof ClusterError)) throw error;
       if (error.reasons.includes('unexpected-error')) throw error.cause;
       const { exitCode, reasons, next, message } = error;
@@ -216,7 +227,7 @@ export class SimulatedOperator {
       invocation,
       access: {
         ...base.access,
-        rollout: simulatedSettings,
+        rollout: this.settings,
         ...(this.checks && { checks: this.checks }),
         ...(this.via !== undefined && { via: this.via }),
       },
@@ -244,7 +255,15 @@ export class SimulatedOperator {
   }
 }
 
-function formatStep(step: NextStep | null): string | null {
+/** The next command that a successful command has printed. */
+function findPrintedStep(lines: readonly string[]): Pick<NextStep, 'args' | 'command' | 'text'> | null {
+  const [text, command, args] =
+    /^next: npx moult (\S+) prod --cluster consul(.*)/m.exec(lines.join('\n')) ?? [];
+  if (text === undefined || command === undefined) return null;
+  return { text, command, args: args?.match(/[^ "]+/g) ?? [] };
+}
+
+function formatStep(step: Pick<NextStep, 'args' | 'command' | 'text'> | null): string | null {
   if (step === null) return null;
   const args = step.args.filter((one) => !/^(--because|--no-writes$|…$)/.test(one));
   return step.command === null ? step.text : [step.command, ...args].join(' ');

@@ -33,10 +33,10 @@ export class SimulatedService {
   /** The operations' own steps, in order: `load`, `finalize`, `passwords`, `enable`, `store` and `restart NODE`. */
   readonly steps: string[] = [];
   readonly #scenario: Scenario;
-  readonly #beforeStep: (step: string) => void;
+  readonly #beforeStep: (step: string) => Promise<void>;
 
   /** `beforeStep` may throw, which fails the step. */
-  constructor(scenario: Scenario, beforeStep: (step: string) => void) {
+  constructor(scenario: Scenario, beforeStep: (step: string) => Promise<void>) {
     [this.#scenario, this.#beforeStep] = [scenario, beforeStep];
     const base = { ...consul };
     delete base.keyValue;
@@ -70,11 +70,9 @@ export class SimulatedService {
     this.#simulatePauses();
   }
 
-  #perform(step: string): Promise<void> {
-    return succeed().then(() => {
-      this.#beforeStep(step);
-      this.steps.push(step);
-    });
+  async #perform(step: string): Promise<void> {
+    await this.#beforeStep(step);
+    this.steps.push(step);
   }
 
   async #changePassword({ secrets, next }: PasswordContext): Promise<void> {
@@ -118,7 +116,7 @@ export class SimulatedService {
 
   #buildFinalization(): Finalization {
     return {
-      deadlineMs: 20_000,
+      deadlineMs: 60_000,
       pending: (seen) =>
         this.format === '1' &&
         seen.members.some(({ answer }) => answer.kind === 'answered' && answer.version === '2')
@@ -154,9 +152,12 @@ export class SimulatedService {
     vi.spyOn(members, 'scriptTarget').mockReturnValue({ open: succeed } as never);
     vi.spyOn(leftovers, 'removeRestoreLeftovers').mockResolvedValue();
     vi.spyOn(RestoreData.prototype, 'prepare').mockResolvedValue();
-    vi.spyOn(RestoreData.prototype, 'load').mockImplementation(() =>
-      this.#perform('load').then(() => void (this.format = '1')),
-    );
+    vi.spyOn(RestoreData.prototype, 'load').mockImplementation(async () => {
+      await this.#perform('load');
+      this.format = '1';
+      for (const disk of this.#scenario.world.cloud.disks.values())
+        if (disk.damage === 'outdated') disk.damage = undefined;
+    });
   }
 
   /** Lets the pauses of polling loops pass in simulated time. Longer ones, such as the lease's, stay. */

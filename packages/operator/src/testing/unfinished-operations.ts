@@ -93,28 +93,6 @@ export const interruptions: Readonly<Record<Operation['kind'], Interruption>> = 
   },
 };
 
-/** Enough for a refusal, an abort with its repair, two unfinished operations, and `status` between them. */
-const maxCommands = 10;
-
-/** Runs a command, and then only what is advised, or `status` if nothing is, until `status` advises nothing. Returns a line per command. */
-export async function followAdvice(
-  operator: SimulatedOperator,
-  first: string,
-  afterFirst?: (exitCode: number) => void,
-): Promise<readonly string[]> {
-  const log: string[] = [];
-  for (let line = first; log.length < maxCommands;) {
-    const { exitCode, next, said } = await operator.run(line);
-    log.push(`${line}: ${String(exitCode)}`);
-    if (log.length === 1) afterFirst?.(exitCode);
-    if (line === 'status' && next === null) return log;
-    if (log.length === maxCommands) log.push(said.slice(-600));
-    // After an abandoned restore, the operator chooses one of the listed backups.
-    line = next ?? (line === 'backup list' ? 'restore' : 'status');
-  }
-  throw new Error(`the advice does not end:\n${log.join('\n')}`);
-}
-
 /** The service versions of the running members. */
 export async function readVersions({ scenario }: SimulatedOperator): Promise<readonly string[]> {
   const { members } = (await scenario.observe()).service;

@@ -3,6 +3,7 @@ import {
   type ClusterSession,
   type CopySource,
   createCommand,
+  resumeCommand,
   rollbackCommand,
   upgradeCommand,
 } from '@moult/operator/internal';
@@ -18,6 +19,9 @@ const noPlan = undefined;
 /** The rehearsal's clients measure availability, so the commands write no test key. */
 const options = { writes: false };
 
+/** The reason of a resume, for the journal. */
+const because = 'the rehearsal has removed its fault';
+
 type Command = (session: ClusterSession) => Promise<ExitCode>;
 
 /** The commands that set up a rehearsal's cluster. */
@@ -30,6 +34,7 @@ interface CreationCommands {
 /** The commands that a scenario runs: those of a ready-made release, or those of `Cluster` for a definition. */
 export interface RehearsedCommands {
   readonly upgrade: Command;
+  readonly resume: Command;
   readonly rollback: Command;
   /** Set for a definition: the one that `upgrade` applies. */
   readonly defined?: { readonly target: DerivedDefinition };
@@ -57,6 +62,7 @@ export function chooseCommands(
   if (own === undefined)
     return {
       upgrade: (session) => awaitExitCode(executeOnRelease(upgradeCommand, {}, session)),
+      resume: (session) => awaitExitCode(executeOnRelease(resumeCommand, { because }, session)),
       rollback: (session) => awaitExitCode(executeOnRelease(rollbackCommand, {}, session)),
     };
   const start = deriveStart(own, service.from, images.from.id);
@@ -67,6 +73,7 @@ export function chooseCommands(
       : { ...start, definition };
   return {
     upgrade: (session) => runOnDerived(target, session, applyDefinition),
+    resume: (session) => runOnDerived(target, session, (cluster) => cluster.resume(because, options)),
     rollback: (session) => runOnDerived(target, session, (cluster) => cluster.rollback(options)),
     defined: { target },
   };

@@ -4,7 +4,7 @@ import { poll } from '@moult/aws/internal';
 import type { LocalCloud } from '@moult/local-cloud';
 import type { ClusterSession } from '@moult/operator/internal';
 import type { Check } from '@moult/report/internal';
-import { type Entry, errorMessage } from '@moult/rolling-upgrade/internal';
+import { type Entry, errorMessage, isMemberFailure } from '@moult/rolling-upgrade/internal';
 import { faultsSince, machinesCheck } from './api-faults.js';
 import { waitForCatchUp } from './catch-up.js';
 import { runToEnd } from './command-end.js';
@@ -30,7 +30,7 @@ export const loseAMember: Scenario = {
   strategy: 'swap',
   where: 'local',
   expected: 'done',
-  says: 'a member dies after the first node was replaced; the upgrade waits until it is back',
+  says: 'a member dies after the first node was replaced; the upgrade continues only once it is back',
   play,
 };
 
@@ -50,12 +50,18 @@ async function play(stage: ScenarioContext): Promise<ScenarioResult> {
   // Waits for both the upgrade and the fault injection, so that the upgrade is not still running when its cluster is removed.
   const [end, away] = await Promise.allSettled([ended, lost]);
   if (end.status === 'rejected') throw end.reason;
+  // A run halts soon at a stopped instance, because it cannot know that somebody will start it.
+  const hasHalted = stage.watch.has((fact) => fact.kind === 'halted' && isMemberFailure(fact.halt));
+  const last =
+    hasHalted && away.status === 'fulfilled'
+      ? await runToEnd(stage.session, stage.commands.resume)
+      : end.value;
   const run = await runOf(stage);
   return {
     run,
     faults: faultsSince(cloud, began),
     checks: [
-      provedCheck(end.value),
+      provedCheck(last),
       away.status === 'fulfilled'
         ? untouchedCheck(run?.entries ?? [], away.value)
         : notLostCheck(away.reason),

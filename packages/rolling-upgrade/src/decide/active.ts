@@ -148,12 +148,12 @@ export function nextMove(situation: Situation, left: readonly Move[]): Move | un
   return left.find((move) => move.node !== leader || move.place === 'unhealthy') ?? left[0];
 }
 
-/** An abort first removes the node at which a resize has halted, unless it is a voter or the removal itself has halted. */
+/** An abort first removes the node at which a resize has halted, unless it is a voter or an abort has halted in that removal. */
 function chooseAbortSteps(situation: Situation, halt: Halt | null): readonly Active[] {
   const { progress } = situation;
   const move = unfinished(situation).find(({ node }) => node === halt?.subject);
-  if (move === undefined || withdrawingSteps.some(({ name }) => name === halt?.step))
-    return whileAborting(situation);
+  const isStuck = withdrawingSteps.some(({ name }) => name === halt?.step) && progress.aborts !== 1;
+  if (move === undefined || isStuck) return whileAborting(situation);
   const isLeaving = isWithdrawn(situation, move) || hasPassed(progress, move.node, 'remove-member');
   return isLeaving ? inTurn(situation, move, withdrawingSteps, 'now') : whileAborting(situation);
 }

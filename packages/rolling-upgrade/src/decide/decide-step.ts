@@ -1,14 +1,14 @@
 import { canonical } from '../plan/hash.js';
 import type { Effect } from '../journal/effect.js';
 import { attemptOf, type StepState, subjectOf } from '../journal/progress.js';
-import { notYet, type Verdict } from '../journal/verdict.js';
+import { notApplicable, notYet, type Verdict } from '../journal/verdict.js';
 import { spanText } from '../model/time-text.js';
 import type { Active, BoundStep } from './active.js';
-import type { Decided, Decision, Watch } from './decision.js';
+import type { Decided, Decision, Wait, Watch } from './decision.js';
 import { deadlineOf, isOverdue } from './deadline.js';
 import { replacementLives } from './gates/replacement.js';
-import { haltFor, haltForTerminated } from './halt-for.js';
-import { listMemberCauses } from './member-causes.js';
+import { haltFor, haltForFailures } from './halt-for.js';
+import { putCausesFirst } from './member-causes.js';
 import { keyOf, nodeSite, ownerOf, type Situation } from './site.js';
 import { advanceBake, isSteady } from './streak.js';
 
@@ -17,9 +17,10 @@ export function decideStep(situation: Situation, { subject, step }: Active, watc
   const states = subjectOf(situation.progress, subject).steps;
   const none: Decided = { decision: { kind: 'wait', waits: [] }, watch };
   if (step === null) return none;
-  const lost = step.move === null ? null : replacementLives(nodeSite(situation, step.move));
-  if (lost?.kind === 'reopen')
+  const lost = step.move === null ? noReplacement : replacementLives(nodeSite(situation, step.move));
+  if (lost.kind === 'reopen')
     return { decision: goBack(situation, subject, lost), watch: without(watch, subject) };
+  if (lost.kind === 'no') return { decision: haltAt(situation, { subject, step: step.name }, [lost]), watch };
   const state = states[step.name];
   // Record the start before waiting for anything, because the deadline is measured from it.
   if (state === undefined)
@@ -30,6 +31,8 @@ export function decideStep(situation: Situation, { subject, step }: Active, watc
     return { decision: { kind: 'wait', waits: [{ subject, step: step.name, for: [tooEarly] }] }, watch };
   return settle(situation, subject, { step, state, watch });
 }
+
+const noReplacement: Verdict = notApplicable('replacement-lives');
 
 /** An observation taken before a call cannot confirm the call's result, even if it looks like success. */
 const tooEarly: Verdict = notYet('a-later-look', 'waiting for an observation after the call');
@@ -60,7 +63,7 @@ function bake(
   after: readonly Verdict[],
 ): Decided {
   const open = after.filter((verdict) => verdict.kind !== 'holds');
-  const failures = addMemberCauses(situation, open).map(({ says }) => says);
+  const failures = addMemberCauses(situation, subject, open).map(({ says }) => says);
   const streak = advanceBake(watch[subject], failures, situation);
   if (open.length === 0 && isSteady(situation.plan, step.move, streak))
     return { decision: pass(subject, step, after), watch: without(watch, subject) };
@@ -94,6 +97,8 @@ function actOrWait(
     return stay(situation, subject, { step, state, verdicts: after });
   const attempt = attemptOf(subjectOf(situation.progress, subject), step.name);
   const again = state.kind === 'intended' && same(state.effect, wanted);
+  const halt = again ? haltForFailures(situation, { subject, step: step.name, open: [] }) : null;
+  if (halt !== null) return { kind: 'halt', halt };
   return {
     kind: 'act',
     acts: step.acts,
@@ -117,23 +122,31 @@ function stay(
   const open = verdicts.filter((verdict) => verdict.kind !== 'holds');
   const back = open.find((verdict) => verdict.kind === 'reopen');
   if (back?.kind === 'reopen') return goBack(situation, subject, back);
-  const never = open.find(isNo);
-  if (never !== undefined)
-    return {
-      kind: 'halt',
-      halt: haltFor(situation, { subject, step: step.name, because: never.says, evidence: open }),
-    };
-  const halt = haltForTerminated(situation, { subject, step: step.name, evidence: open });
+  if (open.some(isNo)) return haltAt(situation, { subject, step: step.name }, open);
+  const halt = haltForFailures(situation, { subject, step: step.name, open });
   if (halt !== null) return { kind: 'halt', halt };
   if (open.length > 0) open.push(...describeWork(situation));
   if (!isOverdue(situation, step.name, state))
-    return { kind: 'wait', waits: [{ subject, step: step.name, for: addMemberCauses(situation, open) }] };
+    return {
+      kind: 'wait',
+      waits: [{ subject, step: step.name, for: addMemberCauses(situation, subject, open) }],
+    };
   const late = step.late();
   if (late?.kind === 'reopen') return goBack(situation, subject, late);
   const deadlineMs = deadlineOf(situation, step.name);
   const because = `${step.name} did not finish within ${spanText(deadlineMs)}`;
   const evidence = late === undefined ? open : [...open, late];
   return { kind: 'halt', halt: haltFor(situation, { subject, step: step.name, because, evidence }) };
+}
+
+/** Halts because of the first verdict that cannot change. */
+function haltAt(
+  situation: Situation,
+  at: Pick<Wait, 'step' | 'subject'>,
+  evidence: readonly Verdict[],
+): Decision {
+  const because = evidence.find(isNo)?.says ?? '';
+  return { kind: 'halt', halt: haltFor(situation, { ...at, because, evidence }) };
 }
 
 /** Repeats an earlier step, or halts once its attempts are exhausted. */
@@ -155,8 +168,12 @@ export function goBack(
   };
 }
 
-function addMemberCauses(situation: Situation, open: readonly Verdict[]): readonly Verdict[] {
-  return open.length === 0 ? open : [...open, ...listMemberCauses(situation)];
+function addMemberCauses(
+  situation: Situation,
+  subject: string,
+  open: readonly Verdict[],
+): readonly Verdict[] {
+  return open.length === 0 ? open : putCausesFirst(situation, subject, open);
 }
 
 function describeWork({ work }: Situation): readonly Verdict[] {

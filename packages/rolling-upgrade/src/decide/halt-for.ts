@@ -1,13 +1,14 @@
-import type { Halt, NextCommand } from '../journal/halt.js';
+import { type Halt, isMemberFailure, type NextCommand } from '../journal/halt.js';
 import { guardFound } from '../journal/guard-left.js';
 import { subjectOf } from '../journal/progress.js';
-import type { Verdict } from '../journal/verdict.js';
+import { no, type Verdict } from '../journal/verdict.js';
+import { describeFailures } from '../model/failures.js';
 import { closing, type StepName, type Subject } from '../model/step-name.js';
 import { halfConverted, listNodesWithoutVolume, needsOnlyRebuild, servesAsBefore } from './data-site.js';
 import { downgradeRefusal } from './downgrade.js';
-import { listMemberCauses } from './member-causes.js';
+import { findBlockingFailures, type Waiting } from './failed-members.js';
+import { putCausesFirst } from './member-causes.js';
 import { moveOf, nodeSite, nodesOut, type Situation } from './site.js';
-import { findTerminatedPeers } from './terminated-peers.js';
 import { whatIsSafe } from './what-is-safe.js';
 
 /** The step at which a run halts, and the cause. */
@@ -20,35 +21,38 @@ interface Stuck {
 
 /** Builds a halt for the operator, with the evidence, the current state of the data, and the commands to run next. */
 export function haltFor(situation: Situation, stuck: Stuck): Halt {
+  // During any other run, `rollback` would resume that run, or undo an earlier one.
   const usual = adviseOnImage(situation, stuck, nextCommands(situation, stuck)).filter(
-    ({ command }) => command !== 'rollback' || situation.plan.resize === undefined,
+    ({ command }) => command !== 'rollback' || situation.plan.intent === 'upgrade',
   );
   // Resuming would revoke the abort, whereas a second abort skips this step.
   const isAborting =
     situation.progress.phase.kind === 'aborting' && ['restore-guard', 'undo-calls'].includes(stuck.step);
   const next = isAborting ? usual.toReversed() : usual;
-  const evidence = [...stuck.evidence, ...listMemberCauses(situation)];
+  const evidence = putCausesFirst(situation, stuck.subject, stuck.evidence);
   return { ...stuck, evidence, safe: whatIsSafe(situation, stuck.subject), next };
 }
 
-/** The halt of a step that waits for another node whose instance is terminated, which resuming cannot cure. Null if it waits for none. */
-export function haltForTerminated(situation: Situation, stuck: Omit<Stuck, 'because'>): Halt | null {
-  for (const verdict of stuck.evidence) {
-    const nodes = findTerminatedPeers(situation, stuck.subject, verdict).join(', ');
-    if (nodes === '') continue;
-    const because = `the instance of ${nodes} was terminated`;
-    const evidence = [{ kind: 'no', on: verdict.on, says: because, evidence: verdict.evidence }] as const;
-    const when = `to end the run here, so that ${nodes} can get a new instance${guardAfterAbort(situation, stuck.step)}`;
-    return { ...haltFor(situation, { ...stuck, because, evidence }), next: [{ command: 'abort', when }] };
-  }
-  return null;
+/** The halt of a step that waits for failed members. Null if it waits for none. */
+export function haltForFailures(situation: Situation, waiting: Waiting): Halt | null {
+  const failures = findBlockingFailures(situation, waiting);
+  if (failures.length === 0) return null;
+  const { subject, step } = waiting;
+  const because = describeFailures(failures);
+  const causes = failures.map((one) => no('member-health', one.because, { problem: one.kind }));
+  const halt = haltFor(situation, { subject, step, because, evidence: [...causes, ...waiting.open] });
+  const others = failures.flatMap(({ node }) => (node === subject ? [] : node)).join(', ');
+  if (others === '') return halt;
+  const when = `to end the run here, so that ${others} can be repaired${guardAfterAbort(situation, step)}`;
+  return { ...halt, next: [{ command: 'abort', when }] };
 }
 
 /** The steps that test the image. If the first node halts in one of them, the image is probably bad. */
 const trialSteps: ReadonlySet<StepName> = new Set<StepName>(['start-service', 'after-start', 'prove']);
 
 /** The commands to suggest after a halt, most likely remedy first. */
-function nextCommands(situation: Situation, { subject, step }: Stuck): readonly NextCommand[] {
+function nextCommands(situation: Situation, stuck: Stuck): readonly NextCommand[] {
+  const { subject, step } = stuck;
   const { plan, progress } = situation;
   const resume: NextCommand = {
     command: 'resume',
@@ -65,7 +69,9 @@ function nextCommands(situation: Situation, { subject, step }: Stuck): readonly 
     command: 'rollback',
     when: 'to end the run here and roll back to the previous image',
   };
-  if (stage === 'before') return [resume, abort];
+  // Resuming would meet a failed member again.
+  const usual = isMemberFailure(stuck) ? [abort, resume] : [resume, abort];
+  if (stage === 'before') return usual;
   // The node is already on its old root volume, so it needs no rollback plan.
   if (stage === 'proven' && root?.course === 'back')
     return [{ ...resume, when: `once the cause is fixed: ${subject} gets the new root volume again` }, abort];
@@ -74,7 +80,7 @@ function nextCommands(situation: Situation, { subject, step }: Stuck): readonly 
   );
   // If an upgrade halts while its first node tests the image, suggest a rollback first: resuming with a bad image would halt again.
   const isOnTrial = isSuspect && trialSteps.has(step) && plan.forms === 'no' && plan.intent === 'upgrade';
-  return isOnTrial ? [rollback, resume, abort] : [resume, abort, rollback];
+  return isOnTrial ? [rollback, resume, abort] : [...usual, rollback];
 }
 
 /** The commands to suggest while the data is half converted. Null if the usual ones apply. */

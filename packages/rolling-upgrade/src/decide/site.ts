@@ -1,3 +1,4 @@
+import type { MemberFailure } from '../model/failures.js';
 import type { ImageChecks } from '../model/image-check.js';
 import { byInstance, groupByNode } from '../model/index-of.js';
 import { narrowToNode } from '../model/node-targets.js';
@@ -29,6 +30,8 @@ export interface Situation {
   readonly downloadedAt?: number | undefined;
   /** When the members' work last advanced, and its progress for the operator. */
   readonly work?: { readonly advancedAt: number; readonly says: readonly string[] } | undefined;
+  /** The members whose failure is confirmed. */
+  readonly failures?: readonly MemberFailure[] | undefined;
   /** The finished image checks of the open steps, by `keyOf`. Omitted if the driver has none. */
   readonly imageChecks?: ReadonlyMap<string, ImageChecks> | undefined;
 }
@@ -89,7 +92,7 @@ export function nodeSite(situation: Situation, move: Move): NodeSite {
   if (node === undefined)
     throw new Error(`The plan replaces ${move.node}, which is not in its list of nodes.`);
   // Every decision builds several sites, and V8 is slow to add properties after a spread. `Required` ensures that none is forgotten.
-  const { progress, observation, called, rules, downloadedAt, work, imageChecks } = situation;
+  const { progress, observation, called, rules, downloadedAt, work, failures, imageChecks } = situation;
   return {
     progress,
     observation,
@@ -97,6 +100,7 @@ export function nodeSite(situation: Situation, move: Move): NodeSite {
     rules,
     downloadedAt,
     work,
+    failures,
     imageChecks,
     plan: narrowToNode(situation.plan, situation.plan.nodeTargets, move.node),
     subject: move.node,
@@ -152,6 +156,7 @@ const shownAhead = 2;
 function nodesToShow(progress: Progress, last?: Observation): readonly string[] | undefined {
   const { plan, subjects } = progress;
   if (plan === null || plan.forms === 'yes' || plan.conversion !== undefined) return undefined;
+  if (plan.spares !== undefined && !hasPassed(progress, opening, 'remove-unused')) return undefined;
   const nodes = plan.moves.map(({ node }) => node);
   const inHand = nodesInHand(progress);
   const waiting = nodes.filter((node) => subjects[node] === undefined);
@@ -204,7 +209,7 @@ export function othersOf(here: NodeSite): readonly ObservedInstance[] {
 }
 
 /** The node replacements that are not finished, in the plan's order. */
-export function unfinished(situation: Situation): readonly Move[] {
+export function unfinished(situation: Pick<Situation, 'plan' | 'progress'>): readonly Move[] {
   return movesOf(situation).filter((move) => !hasPassed(situation.progress, move.node, 'retire-old'));
 }
 

@@ -6,7 +6,7 @@ import type { Gate, NodeSite, Site, Step } from './site.js';
 import { mountVolume, prove, retireOld, startService } from './steps/after.js';
 import { handOver, launch, saveSnapshot, testReplacement } from './steps/before.js';
 import { runCallSteps } from './steps/calls.js';
-import { removeUnused, restoreGuard, setGuard } from './steps/cluster.js';
+import { removeSpares, removeUnused, restoreGuard, setGuard } from './steps/cluster.js';
 import { checkData, convertData, copyData, restoreData, snapshotLeft } from './steps/data.js';
 import {
   attachVolume,
@@ -117,9 +117,8 @@ export const aheadUntil = 'save-snapshot';
 /** The cluster-wide steps before the first node. */
 export function openingSteps(plan: Plan): readonly Step<Site>[] {
   // `set-guard` comes last, because repeating a step also repeats all steps recorded after it.
-  return plan.conversion?.way === 'back'
-    ? [restoreData, snapshotLeft, setGuard]
-    : [...runCallSteps(plan, 'opening'), setGuard];
+  const steps = plan.conversion?.way === 'back' ? [restoreData, snapshotLeft] : runCallSteps(plan, 'opening');
+  return [...(plan.spares === undefined ? [] : [removeSpares]), ...steps, setGuard];
 }
 
 /** The cluster-wide steps after the last node. */

@@ -6,7 +6,15 @@ import type { Move } from '../plan/plan.js';
 import { healthyMember } from '../plan/traits.js';
 import { halfConverted } from './data-site.js';
 import { unfenced } from './gates/fenced.js';
-import { oldInstances, movesOf, nodeSite, nodesOut, replacementOf, type Situation } from './site.js';
+import {
+  expectedMembers,
+  oldInstances,
+  movesOf,
+  nodeSite,
+  nodesOut,
+  replacementOf,
+  type Situation,
+} from './site.js';
 
 /** The safety notes of a halt: where the node's data is and which instances exist, based on the last observation and the journal. */
 export function whatIsSafe(situation: Situation, subject: Subject): readonly string[] {
@@ -65,12 +73,24 @@ function ofNodes(situation: Situation, subject: Subject): readonly string[] {
       ? `${name} is in progress and is ${healthyMember(plan.service)}.`
       : `${name} is out, and is kept as it is.`,
   );
-  if (node === undefined || move === undefined) return outToo.length === 0 ? ['No node is out.'] : outToo;
+  if (node === undefined || move === undefined)
+    return outToo.length === 0 ? [describeOthers(situation)] : outToo;
   if (plan.resize !== undefined)
     return [
       `No node is replaced, and ${node.volume} of ${node.name} is kept. An abort leaves the cluster at the size that it has reached.`,
     ];
   return [...ofNode(situation, node, move), ...outToo];
+}
+
+/** The note for a run that has no node out itself. Members may be down nevertheless. */
+function describeOthers(situation: Situation): string {
+  const { plan, observation } = situation;
+  const down = expectedMembers(situation).filter(
+    (name) => !isHealthyVoter(observation, name, plan.settings.freshMs),
+  );
+  return down.length === 0
+    ? 'No node is out.'
+    : `The run has stopped no node. Not healthy: ${down.join(', ')}.`;
 }
 
 function ofNode(situation: Situation, node: NodeSpec, move: Move): readonly string[] {

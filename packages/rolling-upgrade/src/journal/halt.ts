@@ -30,6 +30,13 @@ export function haltCause({ evidence }: Halt): HaltCause {
   return gateNames.some((gate) => gate === denial.on) ? 'check-failed' : 'call-refused';
 }
 
+/** Whether a run has halted because a member or its new instance has failed. */
+export function isMemberFailure({ evidence }: Pick<Halt, 'evidence'>): boolean {
+  return evidence.some(
+    ({ kind, on }) => kind === 'no' && ['member-health', 'replacement-lives', 'service-runs'].includes(on),
+  );
+}
+
 /** Validates a {@link Halt} from a journal. */
 export const haltSchema: z.ZodType<Halt> = z.strictObject({
   subject: z.string(),

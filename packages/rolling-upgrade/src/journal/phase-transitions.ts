@@ -20,7 +20,15 @@ export function nextPhase(progress: Progress, fact: PhaseFact, entry: Entry): Pr
   const restarted =
     fact.kind === 'resumed' ? { subjects: forgiven(progress.subjects), resumedAt: entry.at } : {};
   const fixed = fact.kind === 'resumed' && from.kind === 'halted' ? { fixedAt: entry.at } : {};
-  return { ...progress, ...restarted, ...fixed, phase: phaseAfter(from, fact, entry), attachedAt: entry.at };
+  const aborted = fact.kind === 'aborted' ? { aborts: (progress.aborts ?? 0) + 1 } : {};
+  return {
+    ...progress,
+    ...restarted,
+    ...fixed,
+    ...aborted,
+    phase: phaseAfter(from, fact, entry),
+    attachedAt: entry.at,
+  };
 }
 
 /** Resets the attempt limits, because an operator who resumes has fixed the cause. */

@@ -72,6 +72,8 @@ export interface Progress {
   readonly resumedAt?: number;
   /** When an operator last resumed the run from a halt, having fixed its cause. Omitted if that never happened. */
   readonly fixedAt?: number;
+  /** How often the run was aborted. Omitted if it never was. */
+  readonly aborts?: number;
   /** The deadlines that an operator has raised above the plan's. */
   readonly deadlinesMs?: Deadlines;
   /** The setting `memberMs`, if an operator has raised it above the plan's. */

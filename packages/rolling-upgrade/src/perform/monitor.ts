@@ -1,3 +1,4 @@
+import { listFailedMembers } from '../decide/failed-members.js';
 import { imageCheckSteps, nodesToCheck } from '../decide/gates/image-fits-data.js';
 import {
   excused,
@@ -11,6 +12,7 @@ import {
 import { findWork } from '../decide/work.js';
 import { subjectOf } from '../journal/progress.js';
 import { errorMessage } from '../model/error-message.js';
+import { FailureWatch, type MemberFailure } from '../model/failures.js';
 import { answerOf } from '../model/health.js';
 import type { ImageCheck, ImageChecks } from '../model/image-check.js';
 import type { ServiceDriver } from './service-driver.js';
@@ -26,6 +28,8 @@ export class Monitor {
   downloadedAt = 0;
   readonly #furthest = new Map<string, number>();
   readonly #checks = new Map<string, { isDue: boolean; result?: ImageChecks }>();
+  readonly #failureWatch = new FailureWatch();
+  #failures: readonly MemberFailure[] = [];
   #measuredAt = 0;
   #advancedAt = 0;
   #report = { at: 0, says: [] as readonly string[] };
@@ -34,11 +38,12 @@ export class Monitor {
   update(
     situation: Situation,
     { checkImage }: ServiceDriver,
-  ): Pick<Situation, 'downloadedAt' | 'work' | 'imageChecks'> {
+  ): Pick<Situation, 'downloadedAt' | 'failures' | 'imageChecks' | 'work'> {
     if (situation.observation.at !== this.#measuredAt) this.#measure(situation);
     return {
       downloadedAt: this.downloadedAt,
       work: { advancedAt: this.#advancedAt, says: this.#report.says },
+      failures: this.#failures,
       imageChecks: checkImage && this.#collectChecks(situation, checkImage),
     };
   }
@@ -47,11 +52,17 @@ export class Monitor {
     const { at } = situation.observation;
     const work = findWork(situation);
     this.#measuredAt = at;
+    const advancing = new Set<string>();
     for (const { node, task, done } of work) {
-      if (done <= (this.#furthest.get(`${node} ${task}`) ?? -Infinity)) continue;
+      const before = this.#furthest.get(`${node} ${task}`);
+      if (before !== undefined && done <= before) continue;
       this.#furthest.set(`${node} ${task}`, done);
       this.#advancedAt = at;
+      if (before !== undefined) advancing.add(node);
     }
+    // Safety rule: a member that makes progress has not failed, whatever else is reported of it.
+    const failed = listFailedMembers(situation).filter(({ node }) => !advancing.has(node));
+    this.#failures = this.#failureWatch.confirm(at, failed);
     const says = [...new Set(work.map((one) => `${one.node}: ${one.says}`))];
     if (at - this.#report.at >= reportMs || says.length !== this.#report.says.length)
       this.#report = { at, says };

@@ -16,7 +16,7 @@ import type { Plan } from '../plan/plan.js';
 import { act } from './act.js';
 import { CheckRunner } from './check-runner.js';
 import type { RunEnd, RunEvent } from './events.js';
-import { factOf } from './fact-of.js';
+import { continueAbort, factOf } from './fact-of.js';
 import { gather } from './gather.js';
 import { renewLeaseForObservation } from './hold-lease.js';
 import { type LastAnswer, repeatsRejectedAttach, tooOld, withAnswer } from './last-answer.js';
@@ -171,7 +171,10 @@ class Run {
     if (decision.kind === 'stop') return toRunEnd(decision, situation);
     if (decision.kind === 'wait') return yield* this.#wait(decision.waits, situation);
     if (decision.kind === 'act') return yield* this.#act(decision, situation);
-    return yield* this.#recordDecided(factOf(withAnswer(decision, this.#lastAnswers)));
+    const fact = factOf(withAnswer(decision, this.#lastAnswers));
+    const end = yield* this.#recordDecided(fact);
+    const abort = continueAbort(situation.progress, this.#recorder.progress);
+    return abort === null || typeof end !== 'string' ? end : yield* this.#recordDecided(abort);
   }
 
   async *#wait(waits: readonly Wait[], situation: Situation): AsyncGenerator<RunEvent, 'again'> {

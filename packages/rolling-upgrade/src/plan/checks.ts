@@ -173,7 +173,8 @@ function versionPath(request: Request): readonly Refusal[] {
   if (intent === 'rollback') return [];
   const unhealthy = states.filter(({ health }) => health === 'unhealthy').map(({ spec }) => spec.name);
   return states.flatMap((state): readonly Refusal[] => {
-    if (state.version === null || !isSelected(request, state)) return [];
+    // A rebuilt member keeps none of the data that its version has written.
+    if (state.version === null || !isSelected(request, state) || isRebuilt(request, state)) return [];
     const ruling = pathFrom(state.version, { intent, release, rules, observation, unhealthy });
     if (ruling.kind === 'allowed') return [];
     const { because, next } = ruling;

@@ -28,6 +28,10 @@ export interface Diagnosis {
   readonly troubled?: readonly string[];
   /** The nodes that a rollout would replace only because they do not answer. Omitted if there are none. */
   readonly unreachable?: readonly string[];
+  /** The nodes that do not recover by themselves, by positive evidence. Omitted if there are none. */
+  readonly failed?: readonly string[];
+  /** The unhealthy nodes that the other members do not list as voters. Omitted if there are none. */
+  readonly unlisted?: readonly string[];
   /** A sentence for each cause that is known. */
   readonly problems: readonly string[];
   /** Null if every node is healthy, or if a new instance would not help. */
@@ -50,16 +54,26 @@ export function diagnose(release: Pick<Release, 'nodes' | 'settings'>, observati
   ];
   const lost = namesOf(out.filter((state) => state.lost !== null));
   // While nodes of an unfinished creation are down, `create` replaces only those.
-  const isSpared = unknown.length === 0 || (founding && out.some(({ isDown }) => isDown));
+  const isSpared = founding && out.some(({ isDown }) => isDown);
   return {
     out: namesOf(out),
     lost,
     problems,
     next,
-    ...(damaged.length > 0 && { damaged: namesOf(damaged) }),
-    ...(troubled.length > 0 && { troubled: namesOf(troubled) }),
-    ...(isSpared ? {} : { unreachable: namesOf(unknown) }),
+    ...nameGroups({
+      failed: out.filter((state) => state.hasFailed || state.isDown || state.lost !== null),
+      unlisted: out.filter(({ isUnlisted }) => isUnlisted),
+      damaged,
+      troubled,
+      unreachable: isSpared ? [] : unknown,
+    }),
   };
+}
+
+/** Omits the groups that are empty. */
+function nameGroups(groups: Readonly<Record<string, readonly NodeState[]>>): Partial<Diagnosis> {
+  const filled = Object.entries(groups).filter(([, states]) => states.length > 0);
+  return Object.fromEntries(filled.map(([name, states]) => [name, namesOf(states)]));
 }
 
 type Groups = Readonly<
@@ -134,7 +148,9 @@ function nextRepair(
   const unreachable = replaceable.filter((state) => state.isUnreachable);
   if (states.length - lost.length - unreachable.length < quorum) return leaveToPerson(unreachable);
   const down = replaceable.filter((state) => state.isDown && state.history !== 'blank');
-  if (down.length > 0) return { kind: 'replace', nodes: namesOf(down) };
+  // A node without a vote cannot help to restore the quorum, and may need one to join.
+  const voters = down.filter(({ isUnlisted }) => !isUnlisted);
+  if (down.length > 0) return { kind: 'replace', nodes: namesOf(voters.length > 0 ? voters : down) };
   // Without a quorum, running members are unhealthy whatever the state of their instances, so replacing them would not help.
   // An alarm makes them unhealthy too, but does not explain one that is silent.
   const hangsDuringAlarm = unknown.length > 0 && service.unsafe.some(({ setting }) => setting === 'alarm');

@@ -78,7 +78,7 @@ export function isPlannedChange(plan: Plan): boolean {
   return plan.conversion !== undefined || plan.resize !== undefined || !replacesOnlyFailed(plan);
 }
 
-function staleness({ instance, surplus, version }: NodeState, release: Release): string | null {
+function staleness({ instance, version }: NodeState, release: Release): string | null {
   if (instance === null) return 'it has no instance';
   if (instance.image !== release.image.id) return `it runs image ${instance.image}, not ${release.image.id}`;
   if (instance.templateVersion !== release.template.version) {
@@ -86,6 +86,5 @@ function staleness({ instance, surplus, version }: NodeState, release: Release):
   }
   if (version !== release.serviceVersion && version !== release.convertsFrom)
     return `it reports version ${version ?? 'unknown'}, not ${release.serviceVersion}`;
-  if (surplus.length > 0) return `it has ${String(surplus.length + 1)} instances, and should have one`;
   return null;
 }

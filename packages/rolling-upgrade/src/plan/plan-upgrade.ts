@@ -16,7 +16,7 @@ import { despiteRestart, isSelected, restartOf, planSelectedNode, type Selection
 import { checkResize, planResize } from './resize.js';
 import { nodeBefore } from './root-volumes.js';
 import type { ServiceRules } from './service-rules.js';
-import { isRecreation, type NodeState, nodeStates } from './situation.js';
+import { isRecreation, listSpares, type NodeState, nodeStates } from './situation.js';
 import { hasLeader, isDescribed } from './traits.js';
 import { warnOfUnproved } from './unproved.js';
 import { warningsOf } from './warnings.js';
@@ -76,7 +76,8 @@ export function planUpgrade(request: PlanRequest): Planned {
   const cautions = cautionsOf(request, states.slice(0, request.resize?.to));
   const isWhole = [request.only, shape.restart, shape.resize].every((one) => one === undefined);
   const conversion = isWhole ? conversionOf(request, states) : null;
-  const isIdle = moves.length === 0 && conversion === null && !hasLeftovers(request);
+  const spares = isWhole ? listSpares(states, skipped, release) : [];
+  const isIdle = moves.length + spares.length === 0 && conversion === null && !hasLeftovers(request);
   // Unsafe settings block only a plan that changes something. An up-to-date cluster may have one, such as an archive that still needs
   // reconfiguring after a conversion.
   if (refusals.some(({ kind }) => !isIdle || kind !== 'unsafe-setting')) return { kind: 'refused', refusals };
@@ -98,6 +99,7 @@ export function planUpgrade(request: PlanRequest): Planned {
     ...shape,
     cautions: [conversion?.says ?? [], cautions, warnOfUnproved(rules.traits, intent)].flat(),
     ...optionalFields(request, conversion),
+    ...(spares.length > 0 && { spares }),
     ...acceptanceOf(request),
     ...checksOf(request, { moves, skipped, ...shape }, conversion !== null),
   });

@@ -132,6 +132,8 @@ export interface Plan {
   readonly cautions: readonly string[];
   /** The service's original settings, which an aborted run left changed. This run restores them at its end. */
   readonly guardLeft?: Readonly<Record<string, string>>;
+  /** The spare instances of nodes that are up to date. The run terminates them first. */
+  readonly spares?: readonly string[];
   /** The calls that an aborted run could not undo. This run undoes them. */
   readonly undosLeft?: readonly PendingUndo[];
   /** The names of the data that may be unavailable while a member is stopped. */
@@ -209,6 +211,7 @@ export const planSchema: z.ZodType<Plan> = z.strictObject({
   cautions: z.array(z.string()),
   checks: z.array(plannedCheckSchema).exactOptional(),
   guardLeft: z.record(z.string(), z.string()).exactOptional(),
+  spares: z.array(z.string()).exactOptional(),
   undosLeft: z.array(pendingUndoSchema).exactOptional(),
   acceptedDowntime: z.array(z.string()).exactOptional(),
   acceptedRevivals: z.array(z.string()).exactOptional(),

@@ -12,6 +12,7 @@ export function printPlan(plan: Plan): string {
     ),
     ...conversionLines(plan),
     ...plan.skipped.map((skip) => `  -  ${skip.node.padEnd(width)}  nothing: ${skip.because}`),
+    ...(plan.spares ?? []).map((id) => `  x  ${id} is a spare instance, and is terminated`),
     ...(plan.checks ?? []).map(
       ({ name, says, rollback }) =>
         `  ?  ${name}: ${says}${rollback === true ? ', or the upgrade is rolled back if that is safe' : ''}`,

@@ -114,11 +114,11 @@ function canRestart({ only }: RepairRequest, state: NodeState, founding: boolean
 }
 
 /**
- * Whether a node will not recover by itself. A member that runs but lacks a quorum recovers with the others; one that is down or
- * unreachable does not.
+ * Whether a node will not recover by itself. A member that runs but lacks a quorum recovers with the others; one that is down,
+ * unreachable, damaged or without a vote does not.
  */
-function staysOut({ isDown, isUnreachable, lost }: NodeState): boolean {
-  return isDown || isUnreachable || lost !== null;
+function staysOut({ isDown, isUnreachable, hasFailed, isUnlisted, lost }: NodeState): boolean {
+  return isDown || isUnreachable || hasFailed || isUnlisted || lost !== null;
 }
 
 function planRestart({ spec, instance, history }: NodeState): Fate {

@@ -1,6 +1,7 @@
 import { isDown } from '../model/down.js';
+import { findFailure } from '../model/failures.js';
 import { answerOf, isHealthyVoter, leaderOf } from '../model/health.js';
-import { byId, byInstance, groupByNode } from '../model/index-of.js';
+import { asSet, byId, byInstance, groupByNode } from '../model/index-of.js';
 import type { ObservedInstance, Observation, ObservedVolume } from '../model/observation.js';
 import type { NodeSpec, Release } from '../model/release.js';
 import type { KnownRoot } from '../model/roots.js';
@@ -25,6 +26,10 @@ export interface NodeState {
   readonly isDown: boolean;
   /** Whether neither the node's member nor its running instance responds. */
   readonly isUnreachable: boolean;
+  /** Whether positive evidence shows that the node's member does not recover by itself. */
+  readonly hasFailed: boolean;
+  /** Whether other members respond, and none of them lists the node as a voter. */
+  readonly isUnlisted: boolean;
   readonly lost: DataLoss | null;
 }
 
@@ -68,8 +73,17 @@ function nodeState(
     history: volume?.history ?? 'missing',
     isDown: isDown(observation, spec.name),
     isUnreachable: version === null && isSilent(observation, instance),
+    hasFailed: findFailure(observation, spec.name) !== null,
+    isUnlisted: isUnlisted(spec.name, observation),
     lost: dataLossOf(spec, release.nodes, observation),
   };
+}
+
+function isUnlisted(node: string, { service }: Observation): boolean {
+  const lists = service.members.flatMap(({ node: other, answer }) =>
+    other !== node && answer.kind === 'answered' && answer.voters.length > 0 ? [answer.voters] : [],
+  );
+  return lists.length > 0 && lists.every((voters) => !asSet(voters).has(node));
 }
 
 function isSilent({ guests }: Observation, instance: ObservedInstance | null): boolean {
@@ -107,4 +121,16 @@ export function isRecreation(states: readonly NodeState[]): boolean {
       history === 'initialised' &&
       lost === null,
   );
+}
+
+/** The instances that do not hold their node's volume, for the nodes that a plan skips. Moult terminates no instance of an adopted cluster. */
+export function listSpares(
+  states: readonly NodeState[],
+  skipped: readonly { readonly node: string }[],
+  { strategy }: Pick<Release, 'strategy'>,
+): readonly string[] {
+  if (strategy === 'replace-root-volume') return [];
+  return states
+    .filter(({ spec }) => skipped.some(({ node }) => node === spec.name))
+    .flatMap(({ surplus }) => surplus.map(({ id }) => id));
 }

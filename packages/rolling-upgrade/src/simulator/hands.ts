@@ -16,6 +16,8 @@ export class Hands {
   touches = 0;
   /** The operator's stop request, which a test may set directly. */
   wish: 'none' | 'safe-point' | 'now' = 'none';
+  /** A fault that a test may set for the runner's next call: it is refused, or the runner dies before it. */
+  nextCall: 'normal' | 'refused' | 'killed' = 'normal';
   readonly ports: Ports;
   readonly stop: StopSignal;
   /** Resolves when the runner is killed. None of its calls returns after that. */
@@ -91,7 +93,7 @@ export class Hands {
   async touch<Result>(ms: number, act: () => Result | Promise<Result>): Promise<Result> {
     this.touches += 1;
     const here = this.#faults.killAt?.touch === this.touches ? this.#faults.killAt.when : null;
-    if (here === 'before') return this.#end();
+    if (here === 'before' || this.nextCall === 'killed') return this.#end();
     await this.#turns.take(ms);
     const result = await act();
     return here === 'after' ? this.#end() : result;
@@ -103,6 +105,10 @@ export class Hands {
     // Like every real adapter, do not send a call after the lease has expired.
     if (this.#world.time.now > call.notAfter)
       return { kind: 'again', because: 'the lease expired before the call' };
+    if (this.nextCall === 'refused') {
+      this.nextCall = 'normal';
+      return { kind: 'refused', because: 'UnauthorizedOperation' };
+    }
     const { throttle = 0, loseShare = 0 } = this.#faults;
     const luck = this.#world.random();
     return this.touch(cost.effect, () => {

@@ -29,6 +29,8 @@ export interface Machine {
   deletes: readonly string[];
   /** Unreachable because of an injected fault. */
   lost: boolean;
+  /** Present if the service fails at every start on this instance, as after a wrong edit on its root disk. */
+  isCrashing?: boolean;
   /** Rebooting, and therefore unreachable. */
   booting: boolean;
   /** Whether the instance's member has written to the data volume since the root volume was attached. */
@@ -46,8 +48,11 @@ export interface Disk {
   applied: number;
   /** The values of the volume's tags, other than `history`. */
   marks?: Pick<ObservedVolume, 'founding' | 'restored' | 'version'>;
-  /** `empty`: the member's files are gone. `stale`: they lack writes that the member has acknowledged. */
-  damage?: 'empty' | 'stale' | undefined;
+  /**
+   * `empty`: the member's files are gone. `stale`: they lack writes that the member has acknowledged. `outdated`: the others no longer
+   * have the log that the member needs.
+   */
+  damage?: 'empty' | 'outdated' | 'stale' | undefined;
 }
 
 /** A snapshot of a disk. */

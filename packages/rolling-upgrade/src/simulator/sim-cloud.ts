@@ -225,9 +225,9 @@ export class SimCloud {
   }
 
   /** Whether the machine's service is in a restart loop. */
-  crashes({ service, root, mounted }: Machine): boolean {
+  crashes({ service, root, mounted, isCrashing = false }: Machine): boolean {
     const isEmpty = this.disks.get(mounted ?? '')?.damage === 'empty';
-    return service === 'running' && (isEmpty || this.crashingImages.has(root?.image ?? ''));
+    return service === 'running' && (isEmpty || isCrashing || this.crashingImages.has(root?.image ?? ''));
   }
 
   #mounted({ mounted }: Machine): GuestAnswer['volume'] {

@@ -84,7 +84,7 @@ export class SimRing {
     sick: ReadonlySet<string>,
   ): ObservedMember {
     if (answer.kind === 'silent') return { node, at, answer };
-    const { version, voters, member = '' } = answer;
+    const { version, voters, member = '', problems } = answer;
     const unseen = this.blindSpots.get(node);
     const peers = unseen === undefined ? serving : serving.filter((name) => !unseen.includes(name));
     const sentinelOf = this.#sentinels.get(node);
@@ -94,7 +94,8 @@ export class SimRing {
       at,
       answer: {
         kind: 'answered',
-        healthy: !sick.has(node),
+        healthy: !sick.has(node) && problems === undefined,
+        ...(problems && { problems }),
         version,
         voters,
         member,

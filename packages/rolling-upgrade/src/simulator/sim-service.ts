@@ -1,11 +1,10 @@
-import type { ObservedGuard, ObservedMember, ObservedService } from '../model/observation.js';
+import type { MemberAnswer, ObservedGuard, ObservedMember, ObservedService } from '../model/observation.js';
 import type { UnsafeSetting } from '../model/unsafe-setting.js';
 import { quorumOf } from '../model/quorum.js';
 import type { NodeSpec } from '../model/release.js';
 import { done, type Outcome } from '../perform/outcome.js';
-import type { Machine } from './machine.js';
-import type { SimCloud } from './sim-cloud.js';
-import type { CloudParts } from './sim-cloud.js';
+import type { Disk, Machine } from './machine.js';
+import type { CloudParts, SimCloud } from './sim-cloud.js';
 import { SimData } from './sim-data.js';
 
 /** A member of the simulated service. */
@@ -22,6 +21,8 @@ const catchUpPerTick = 200;
 
 /** The largest lag (entries) at which a member is healthy, as in the etcd driver. */
 const healthyLag = 1_000;
+
+const outdated = { kind: 'stale-data', message: 'the others have removed the log that it needs' } as const;
 
 /** A replicated service: voters, terms, lag, elections, and an autopilot that drops absent members. */
 export class SimService {
@@ -164,7 +165,7 @@ export class SimService {
       at,
       answer: {
         kind: 'answered',
-        healthy: this.#isHealthy(member, machine, disk.applied),
+        ...this.#reportHealth(member, machine, disk),
         version: this.#versionOn(machine, node),
         term: this.term,
         leader: this.leader,
@@ -190,13 +191,17 @@ export class SimService {
     return this.versions.get(root?.image ?? '') ?? 'unknown';
   }
 
-  #isHealthy({ since, node }: Member, { root }: Machine, applied: number): boolean {
+  #reportHealth(
+    { since, node }: Member,
+    { root }: Machine,
+    { applied, damage }: Disk,
+  ): Pick<MemberAnswer, 'healthy' | 'problems'> {
+    if (damage === 'outdated') return { healthy: false, problems: [outdated] };
     const settled = this.#parts.time.now - since >= this.#parts.profile.serviceMs;
     const caughtUp = this.index - applied <= healthyLag;
     const isLikeLeader = this.data.converted.has(node.name) === this.data.converted.has(this.leader ?? '');
-    return (
-      settled && caughtUp && isLikeLeader && !this.sickImages.has(root?.image ?? '') && this.leader !== null
-    );
+    const isSick = this.sickImages.has(root?.image ?? '');
+    return { healthy: settled && caughtUp && isLikeLeader && !isSick && this.leader !== null };
   }
 
   #servingMachine({ machine, node }: Member): Machine | null {
@@ -232,14 +237,16 @@ export class SimService {
   #elect(now: number): void {
     const up = this.upVoters();
     const quorum = this.voters.length > 0 && up.length >= quorumOf(this.voters.length);
-    if (this.leader !== null && quorum && this.isUp(this.leader)) return;
+    if (this.leader !== null && quorum && this.isUp(this.leader) && !this.#isOutdated(this.leader)) return;
     if (this.leader !== null) {
       this.leader = null;
       this.#leaderlessSince = now;
     }
     if (!quorum || now - this.#leaderlessSince < this.#parts.profile.electionMs) return;
-    const able = up.filter((node) => this.#mayLead(node));
-    const furthest = able.sort((a, b) => this.#applied(b) - this.#applied(a))[0];
+    const able = up.filter((node) => this.#mayLead(node) && !this.#isOutdated(node));
+    const furthest = able.sort(
+      (a, b) => (this.#diskOf(b)?.applied ?? 0) - (this.#diskOf(a)?.applied ?? 0),
+    )[0];
     if (furthest !== undefined) this.#lead(furthest);
   }
 
@@ -255,7 +262,7 @@ export class SimService {
   #replicate(member: Member): void {
     const disk = this.#cloud.disks.get(member.node.volume);
     if (disk === undefined || this.#servingMachine(member) === null) return;
-    if (this.heldBack.has(member.node.name)) return;
+    if (this.heldBack.has(member.node.name) || disk.damage === 'outdated') return;
     this.data.withoutData.delete(member.node.name);
     disk.applied = Math.min(this.index, disk.applied + catchUpPerTick + this.load);
   }
@@ -279,8 +286,11 @@ export class SimService {
     }
   }
 
-  #applied(node: string): number {
-    const volume = this.#members.get(node)?.node.volume ?? '';
-    return this.#cloud.disks.get(volume)?.applied ?? 0;
+  #isOutdated(node: string): boolean {
+    return this.#diskOf(node)?.damage === 'outdated';
+  }
+
+  #diskOf(node: string): Disk | undefined {
+    return this.#cloud.disks.get(this.#members.get(node)?.node.volume ?? '');
   }
 }

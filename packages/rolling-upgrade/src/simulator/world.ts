@@ -193,6 +193,7 @@ export class World {
     if (this.ring) this.ring.loseSentinel(node);
     else if (this.service.leader === null) return { kind: 'again', because: 'no leader' };
     else this.service.voters = this.service.voters.filter((name) => name !== node);
+    this.service.nonVoters.delete(node);
     this.cloud.addDisk(Object.assign(disk, { applied: 0, damage: undefined, marks: {} }));
     return done();
   }

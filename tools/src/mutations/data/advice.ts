@@ -29,7 +29,7 @@ export const adviceInvariants: readonly DataInvariant[] = [
     callSites: [
       {
         rule: 'status asks for a decision',
-        file: 'packages/operator/src/rollout/status.ts',
+        file: 'packages/operator/src/rollout/idle-advice.ts',
         find: 'undecided.length === 0',
         put: 'true',
         test: [
@@ -39,9 +39,9 @@ export const adviceInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'abort observes the nodes',
-        file: 'packages/operator/src/rollout/run-rollout.ts',
-        find: 'isClear ? next : status',
-        put: 'next',
+        file: 'packages/operator/src/rollout/idle-advice.ts',
+        find: 'findUndecidedNodes(last, repair)',
+        put: '[]',
         test: [
           'packages/operator/src/commands/follow-release-advice.test.ts',
           'no advice replaces an unreachable node',

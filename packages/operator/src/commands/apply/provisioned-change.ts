@@ -247,8 +247,9 @@ function runsTemplate({ templateVersions = [] }: Running, state: StackState | nu
   return templateVersions.every((version) => version === state?.description?.launchTemplate.version);
 }
 
-/** Whether the last run created or repaired the nodes with this release. */
-function continuesCreation({ last, context }: ProvisionedCluster): boolean {
+/** Whether the last run created or repaired the nodes with this release. The repair of one node may leave an upgrade of the others to finish. */
+function continuesCreation({ last, context, situation }: ProvisionedCluster): boolean {
+  if (situation.kind === 'created' && situation.releases.some((one) => one !== context.release)) return false;
   const { record } = last.pointer;
   return record?.release === context.release && (record.intent === 'create' || record.intent === 'heal');
 }

@@ -1,9 +1,9 @@
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
-import { errorMessage, type StateAtRisk } from '@moult/rolling-upgrade/internal';
+import { errorMessage, FailureWatch, listFailures, type StateAtRisk } from '@moult/rolling-upgrade/internal';
 import { type ClusterSettingsSupport, CommandFailed, poll, type Reason } from '@moult/service';
 import { readRunningStack } from '../../backup/cluster-state.js';
 import type { Gate } from '../../rollout/checks/gate.js';
-import { describeCauses } from '../../rollout/diagnosis/remedies.js';
+import { describeCauses, refuseFailedMembers } from '../../rollout/diagnosis/remedies.js';
 import { nodesOf } from '../../provisioned/engine/release-of.js';
 import { observeUntilHealthy } from '../../rollout/observe-until-healthy.js';
 import { describeAcceptedLoss, refuseLoss } from '../../rollout/state-at-risk.js';
@@ -215,6 +215,7 @@ function waitForStep(
   const support = service.provisioning?.clusterSettings;
   if (wanted === undefined || support === undefined) return Promise.resolve(null);
   const isFatal = (error: unknown): boolean => error instanceof CommandFailed;
+  const watch = new FailureWatch();
   return poll<Step>(
     async () => {
       const seen = await observeUntilHealthy(opened.observationPorts, {
@@ -227,6 +228,8 @@ function waitForStep(
       if (healthy.length === stack.nodes.length)
         return { kind: 'done', value: await support.findStep(opened.reach, wanted) };
       const { phase = 'running' } = (await readChange(leased)) ?? {};
+      if (phase === 'running')
+        refuseFailedMembers(watch.confirm(seen.at, listFailures(seen)), leased.session.hints);
       return phase === 'running'
         ? { kind: 'not-yet', because: ['not all are healthy', ...describeCauses(seen)].join('; ') }
         : { kind: 'done', value: 'stopped' };

@@ -3,9 +3,9 @@ import { type LoginSupport, type LoginUse, requireCapability } from '@moult/serv
 import { expect, test, vi } from 'vitest';
 import * as observations from '../../rollout/observe-until-healthy.js';
 import { SimulatedOperator } from '../../testing/simulated-operator.js';
+import { followAdvice } from '../../testing/follow-advice.js';
 import {
   createUpgradedCluster,
-  followAdvice,
   interruptions,
   readVersions,
   runUntil,

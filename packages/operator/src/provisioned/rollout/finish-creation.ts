@@ -19,14 +19,12 @@ import {
 import { openObservedCluster } from './open-run.js';
 import type { ObservedCluster } from '../engine/open-cluster.js';
 import { accessContext, openAllowedOperatorSecrets } from '../session/cluster-secrets.js';
-import { omitNewNodes } from '../session/resize-state.js';
 import { nodesOf } from '../engine/release-of.js';
 import { adviseLostSecrets } from '../stack/ensure-secrets.js';
 import { adviseExpiry } from './expired-certificates.js';
 import { readImageCautions } from './image-cautions.js';
-import { addInitialSize } from './lost-replicas.js';
+import { adviseOnNodes } from './node-advice.js';
 import { observeCluster } from './observe-cluster.js';
-import { repairAdvice } from './repair-advice.js';
 import { restoreSharedSecret } from './restore-shared-secret.js';
 import { summariseDataRepairs } from '../../messages/data-repair-lines.js';
 import { type ClusterSummary, saySummary, summarise } from './summary.js';
@@ -62,6 +60,7 @@ export async function finishCreation(
     await runSmokeTest(runnerOf(session), clusterValues(service, opened.reach), polling);
   }
   saySummary(session, summary);
+  adviseAfterRepair(session, summary);
   return summary;
 }
 
@@ -73,9 +72,14 @@ export async function finishPartialRepair(
 ): Promise<ClusterSummary> {
   await endFounding(session, description, repaired);
   const summary = await sayCluster(session, description);
-  const { problems = [], next } = summary.repair ?? {};
-  reportOutcome(session, { lines: problems, next });
+  adviseAfterRepair(session, summary);
   return summary;
+}
+
+function adviseAfterRepair(session: AccountSession, { repair, differences }: ClusterSummary): void {
+  const advice = repair ?? differences;
+  if (advice === undefined) return;
+  reportOutcome(session, { lines: advice.problems, next: advice.next ?? session.hints.other('status') });
 }
 
 /** Withdraws the instances' permission to format volumes and bootstrap. The volumes of `serving` are tagged as holding data. */
@@ -143,11 +147,12 @@ export async function describeCluster(
   const cautions = [...ofSecrets, ...(await readImageCautions(session, instances))];
   const user = requireProvisioning(release).loginUser;
   const route = sshRoute({ ...config, cloud, user, auth: await session.login() });
+  const { repair, differences } = await adviseOnNodes(session, description, seen, instances);
   const summary = {
     ...summarise(description, { seen, instances, cautions, roles: release.service.roleNames }, route, config),
     ...summariseDataRepairs(seen, session.hints),
+    ...(differences && { differences }),
   };
-  const repair = repairAdvice(session, await addInitialSize(session, omitNewNodes(description)), seen);
   // A cluster without instances may not have its secrets yet.
   const isUnobserved = instances.length > 0 && repair.out.length === seen.service.members.length;
   const first = (isUnobserved ? await adviseLostSecrets(session) : null) ?? (await adviseExpiry(session));

@@ -194,13 +194,17 @@ async function describeCluster(
 ): ReturnType<ProvisionedCluster['describe']> {
   const summary = stack === null ? null : await sayCluster(session, stack);
   if (summary === null) await sayCredentialsEnd(session);
-  const { cure, out = [] } = summary?.repair ?? {};
+  const { cure } = summary?.repair ?? {};
   // The advice of a stopped run needs the members' own, and puts an abort before it if necessary.
-  const blocked = isOngoing(situation) && cure !== undefined ? null : await adviseWhileBlocked(session, out);
+  const blocked =
+    isOngoing(situation) && cure !== undefined ? null : await adviseWhileBlocked(session, summary);
   if (blocked !== null) return { cluster: summary && { ...summary, repair: blocked }, repair: blocked };
-  return summary === null
-    ? { cluster: null }
-    : { cluster: summary, repair: summary.repair ?? { out: [], problems: [] } };
+  return summary === null ? { cluster: null } : liftAdvice(summary);
+}
+
+function liftAdvice(cluster: ClusterSummary): Described & { readonly cluster: ClusterSummary } {
+  const { repair = { out: [], problems: [] }, differences } = cluster;
+  return { cluster, repair, ...(differences && { differences }) };
 }
 
 /** The input of the account checks. */

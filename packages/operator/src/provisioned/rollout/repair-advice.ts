@@ -31,24 +31,30 @@ export function repairAdvice(advised: Advised, stack: Stack, seen: Observation):
   const repair = { ...chooseRepair(advised, stack, seen, diagnosis), ...(unreachable && { unreachable }) };
   const growth = adviseGrowth(advised.hints, seen);
   const remedies = listRemedies(advised, seen, diagnosis);
-  const problems = [...[growth ?? [], remedies].flat().map(({ sentence }) => sentence), ...repair.problems];
+  const sentences = [growth ?? [], remedies].flat().map(({ sentence }) => sentence);
   const mayBeServing = unreachable !== undefined && countFailed(seen) < stack.nodes.length / 2;
   const [first] = [
     ...remedies.filter(({ cure }) => cure === 'in-place'),
     // Safety rule: `apply` also replaces unhealthy nodes, so it is not advised while an unreachable one may be serving.
     ...(growth !== null && !mayBeServing && mayGrowFirst(diagnosis, seen) ? [growth] : []),
-    ...(diagnosis.next === null ? [...remedies.filter(({ cure }) => cure === 'inspect'), ...remedies] : []),
+    ...(diagnosis.next === null ? remedies.toSorted(compareByCure) : []),
   ];
-  if (first === undefined) return { ...repair, problems };
-  const { next: _, comesFirst = false, ...rest } = repair;
-  const { cure, next } = first;
-  return {
-    ...rest,
-    problems,
-    cure,
-    ...(next !== undefined && { next }),
-    comesFirst: comesFirst || cure === 'in-place',
-  };
+  if (first === undefined) return { ...repair, problems: [...sentences, ...repair.problems] };
+  // While a new machine may restore the quorum, the operator has nothing to decide.
+  const { problems } = first.trial === undefined ? repair : diagnosis;
+  return preferRemedy({ ...repair, problems: [...sentences, ...problems] }, first);
+}
+
+function preferRemedy(repair: RepairAdvice, remedy: Advice): RepairAdvice {
+  const { next: _, comesFirst = false, ...findings } = repair;
+  const { sentence: __, ...step } = remedy;
+  return { ...findings, ...step, comesFirst: comesFirst || step.cure === 'in-place' };
+}
+
+const cures: readonly Advice['cure'][] = ['in-place', 'new-instance', 'inspect', 'wait'];
+
+function compareByCure(one: Advice, other: Advice): number {
+  return cures.indexOf(one.cure) - cures.indexOf(other.cure);
 }
 
 /** The number of members that are down for a known cause. If they are the majority, the others cannot be serving. */
@@ -77,11 +83,16 @@ function listRemedies(
   { out, troubled = [] }: Diagnosis,
 ): readonly Advice[] {
   const hasQuorum = out.length < service.members.length / 2;
+  const failing = service.members.filter(
+    ({ node, answer }) => troubled.includes(node) && answer.kind === 'silent',
+  ).length;
+  // If most members fail, their machines are unlikely to be the cause.
+  const mayTryMachine = failing < service.members.length / 2;
   const mayRebuildOne = release.service.rebuild !== undefined && out.length === 1;
   return service.members.flatMap((member) => {
     const [problem] = troubled.includes(member.node) ? listProblems(member) : [];
     if (problem === undefined || ['disk-full', 'unreachable'].includes(problem.kind)) return [];
-    const advice = adviseOnProblem(hints, member.node, problem);
+    const advice = adviseOnProblem(hints, member.node, problem, mayTryMachine);
     const isSymptom =
       (member.answer.kind === 'answered' || problem.kind === 'no-quorum') &&
       (advice.cure === 'wait' || ['blocked', 'unknown'].includes(problem.kind)) &&

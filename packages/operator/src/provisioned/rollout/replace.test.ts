@@ -3,7 +3,7 @@ import { expect, test, vi } from 'vitest';
 import { describeStep } from '@moult/service/internal';
 import { formatOutcome } from '../../messages/outcome.js';
 import { commandHints } from '../../messages/command-hints.js';
-import { adviseRepair } from '../../rollout/status.js';
+import { adviseRepair } from '../../rollout/idle-advice.js';
 import { fakeNodes } from '../../testing/fake-nodes.js';
 import { fakeTerraform } from '../../testing/fake-terraform.js';
 import { memberRebuilder } from '../engine/rebuild-member.js';
@@ -107,12 +107,12 @@ test('after an abort, status does not report a recovered node as out, and lists 
     formatOutcome(
       adviseRepair(
         situation as never,
-        { environment: 'prod', release: 'infra-v2', hints },
+        { release: 'infra-v2', hints },
         {
           problems: [],
           ...repair,
         } as never,
-        [],
+        { plan: null, subjects: {} },
       ),
     );
   expect(lines({ out: [] })).toEqual([]);

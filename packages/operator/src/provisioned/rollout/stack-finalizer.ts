@@ -24,8 +24,7 @@ export function stackFinalizer(session: MemberSession, description: ClusterDescr
       return await work({
         connection: opened.reach,
         clock: opened.observationPorts.clock,
-        observe: async (maxObservations) =>
-          (await observeUntilHealthy(opened.observationPorts, cluster, maxObservations)).service,
+        observe: (maxObservations) => observeUntilHealthy(opened.observationPorts, cluster, maxObservations),
         deployedVersion: () => readDeployedVersion(session, description),
       });
     },

@@ -5,7 +5,7 @@ import { requireConnectionsForPlan } from '../../account/connection-limit.js';
 import { withAppliedChanges } from '../../rollout/report/applied-changes.js';
 import { runEnvironment } from '../../rollout/report/environment.js';
 import { refuseDamagingUpgrade } from '../../rollout/damaging-version.js';
-import type { Deployment, PlannedRollout, RepairAdvice, Target } from '../../rollout/managed-cluster.js';
+import type { Deployment, PlannedRollout, Target } from '../../rollout/managed-cluster.js';
 import { planStack } from './apply-stack.js';
 import { finishCreation, finishPartialRepair, finishUpgrade } from './finish-creation.js';
 import { settleRolledBackLogins } from './rolled-back-logins.js';
@@ -29,7 +29,7 @@ import { executeOnStack } from './execute-on-stack.js';
 import { omitNewNodes } from '../session/resize-state.js';
 import type { StackRequest } from '../stack/stack-request.js';
 import { adviseExpiry } from './expired-certificates.js';
-import { addInitialSize } from './lost-replicas.js';
+import { adviseOnNodes } from './node-advice.js';
 import { observeCluster } from './observe-cluster.js';
 import { openObservedCluster } from './open-run.js';
 import { pickTemplate } from './pick-template.js';
@@ -39,7 +39,6 @@ import { addCautions } from './image-cautions.js';
 import { refuseFutileReplacement } from './refuse-futile.js';
 import { refuseHiddenRoll } from './refuse-hidden-roll.js';
 import { refuseUnreachable } from './refuse-unreachable.js';
-import { repairAdvice } from './repair-advice.js';
 import { type RunOrigin, runOrigin } from './run-origin.js';
 import { adviseHaltedLogins, requireLogins, requireRunLogins, restartUses } from './rejected-logins.js';
 
@@ -119,7 +118,7 @@ export function stackTarget(session: CommandSession, stack: TargetStack): Target
       if (expired !== null) return { sentences: expired.problems, next: expired.next };
       await requireLogins(session, description, restartUses);
       const current = stack.before?.release ?? release.name;
-      const repair = await adviseStackRepair(session, description, seen);
+      const { repair } = await adviseOnNodes(session, description, seen);
       return adviseRefusal({ release, hints, current }, request, { refusals, seen, repair });
     },
     origin: async (plan, last) => {
@@ -201,8 +200,10 @@ export function createStackDeployment(session: CommandSession, stack: RunStack):
         : finishCreation(session, description));
       stack.onCreated?.(summary);
     },
-    adviseRepair: async (seen) =>
-      adviseHaltedLogins(session, description, await adviseStackRepair(session, description, seen)),
+    adviseOnNodes: async (seen) => {
+      const advice = await adviseOnNodes(session, description, seen);
+      return { ...advice, repair: await adviseHaltedLogins(session, description, advice.repair) };
+    },
     report: {
       folder,
       ec2: clients.ec2Reads,
@@ -219,14 +220,6 @@ export function createStackDeployment(session: CommandSession, stack: RunStack):
       observe: () => observeStack(session, description),
     },
   };
-}
-
-async function adviseStackRepair(
-  session: ClusterSession,
-  description: ClusterDescription,
-  seen: Observation,
-): Promise<RepairAdvice> {
-  return repairAdvice(session, await addInitialSize(session, omitNewNodes(description)), seen);
 }
 
 /** Observes a stack's nodes for a plan. */

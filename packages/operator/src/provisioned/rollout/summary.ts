@@ -16,7 +16,7 @@ import { type DataRepairStatus, formatDataRepairs } from '../../messages/data-re
 import { renameRoles, type RoleNames } from '../../messages/role-names.js';
 import { sshCommand } from '../../messages/ssh-command.js';
 import type { Config } from '../../account/settings/config.js';
-import type { RepairAdvice } from '../../rollout/managed-cluster.js';
+import type { Differences, RepairAdvice } from '../../rollout/managed-cluster.js';
 import type { SshRoute } from '../../account/ssh-route.js';
 import { sayDetails } from '../../messages/say-details.js';
 import type { AccountSession } from '../session/cluster-session.js';
@@ -67,6 +67,8 @@ export interface ClusterSummary extends AgentStatus, DataRepairStatus {
   readonly connect?: string;
   /** Advice for repairing the cluster; present only while a node is out of service or a volume is full. */
   readonly repair?: RepairAdvice;
+  /** Present only while the nodes differ, or one has a spare instance. */
+  readonly differences?: Differences;
 }
 
 /** The inputs of a cluster summary: an observation, the instances and any warnings. */

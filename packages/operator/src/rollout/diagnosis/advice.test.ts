@@ -24,15 +24,15 @@ test('a remedy for an adopted cluster runs through its own ssh command', () => {
 });
 
 describe('status', () => {
-  test.each<[ProblemKind, string | null]>([
+  test.each<[ProblemKind, string]>([
     ['damaged-data', 'replace kv-2 --rebuild'],
     ['stale-data', 'replace kv-2 --rebuild'],
     ['disk-full', 'apply'],
-    ['bad-setting', 'logs kv-2 --since 15m'],
+    ['bad-setting', 'replace kv-2'],
     ['wrong-version', 'logs kv-2 --since 15m'],
-    ['crashing', 'logs kv-2 --since 15m'],
+    ['crashing', 'replace kv-2'],
     ['machine-fault', 'replace kv-2'],
-    ['catching-up', null],
+    ['catching-up', 'logs kv-2 --since 15m'],
   ])('shows %s beside the member, and advises %s', async (kind, expected) => {
     const { operator, down } = createCluster();
     down['kv-2'] = [problem(kind)];
@@ -40,7 +40,7 @@ describe('status', () => {
     expect(next).toBe(expected);
     expect(said).toContain(`kv-2 is unhealthy: the cause is ${kind}`);
     expect(said).not.toContain('may still serve');
-    expect(said.includes('cause is unknown')).toBe(kind === 'crashing');
+    expect(said).not.toContain('cause is unknown');
     expect(status?.nodes[1]).toMatchObject({ isHealthy: false, problems: [{ kind }] });
   });
 
@@ -103,7 +103,7 @@ describe('status', () => {
     const { operator, down } = createCluster();
     down['kv-2'] = [problem('disk-full')];
     breakNode(operator.scenario, 'kv-3', 'frozen');
-    expect(await operator.run('status')).toMatchObject({ next: null });
+    expect(await operator.run('status')).toMatchObject({ next: 'status' });
   });
 });
 
@@ -200,7 +200,7 @@ describe('no rebuild is advised', () => {
     down['kv-2'] = [problem('damaged-data')];
     breakNode(operator.scenario, 'kv-3', 'frozen');
     const { said, next } = await operator.run('status');
-    expect(next).toBeNull();
+    expect(next).toBe('status');
     expect(said).not.toContain('--rebuild');
   });
 });
@@ -221,7 +221,7 @@ describe('a halt', () => {
   test.each<[MemberProblem, string]>([
     [lock, 'connect -- shell unlock(); exit'],
     [problem('damaged-data'), 'abort'],
-    [problem('crashing'), 'logs kv-2 --since 15m'],
+    [problem('crashing'), 'abort'],
     [problem('unknown'), 'logs kv-2 --since 15m'],
     [problem('catching-up'), 'resume'],
   ])('names $kind, and advises the same as status', async (cause, next) => {
@@ -236,7 +236,7 @@ describe('a halt', () => {
     const { operator, down } = createCluster();
     down['kv-2'] = [problem('bad-setting')];
     expect(await operator.run('replace kv-2')).toMatchObject({ exitCode: 3 });
-    expect(await operator.run('abort')).toMatchObject({ next: 'status' });
+    expect(await operator.run('abort')).toMatchObject({ next: 'logs kv-2 --since 15m' });
     expect(await operator.run('status')).toMatchObject({ next: 'logs kv-2 --since 15m' });
   });
 
@@ -254,7 +254,7 @@ describe('a halt', () => {
   });
 
   test('of a repair offers no rollback in its report, which would undo the last upgrade', async () => {
-    await haltWith(problem('crashing'));
+    await haltWith(problem('unknown'));
     const entries = (await vi.mocked(writeReport).mock.lastCall?.[1].journal.read(0)) ?? [];
     const next = entries.flatMap(({ fact }) => (fact.kind === 'halted' ? fact.halt.next : []));
     expect(next.map(({ command }) => command)).toEqual(['resume', 'abort']);

@@ -1,10 +1,13 @@
 import {
+  describeFailures,
   describeProblems,
   listProblems,
+  type MemberFailure,
   type MemberProblem,
   type Observation,
   scarceDisks,
 } from '@moult/rolling-upgrade/internal';
+import { CommandFailed } from '@moult/service';
 import type { NextStep } from '@moult/service/internal';
 import type { CommandHints } from '../../messages/command-hints.js';
 import { shellWord } from '../../messages/shell-word.js';
@@ -13,9 +16,11 @@ import { nameSetting } from '../../account/settings/sources.js';
 /** The advice for one cause. */
 export interface Advice {
   readonly sentence: string;
-  readonly next?: NextStep | undefined;
-  /** `in-place`: `next` cures the cause, and changes no instance. `inspect`: the operator must find the cure. `wait`: it may pass. */
-  readonly cure: 'in-place' | 'inspect' | 'wait';
+  readonly next?: NextStep;
+  /** `in-place`: `next` cures the cause, and changes no instance. `new-instance`: it may cure the cause. `inspect`: the operator must find the cure. `wait`: it may pass. */
+  readonly cure: 'in-place' | 'inspect' | 'new-instance' | 'wait';
+  /** The node that gets the new instance. */
+  readonly trial?: string;
 }
 
 /** A line for each member whose problems were reported. Pure. */
@@ -23,6 +28,16 @@ export function describeCauses({ service }: Pick<Observation, 'service'>): reado
   return service.members
     .filter(({ answer }) => answer.problems !== undefined)
     .map((member) => `${member.node} is unhealthy: ${describeProblems(listProblems(member))}`);
+}
+
+/**
+ * Ends a wait for the members outside a run, if one of them has failed.
+ * @throws {CommandFailed} (3)
+ */
+export function refuseFailedMembers(failures: readonly MemberFailure[], hints: CommandHints): void {
+  if (failures.length === 0) return;
+  const lines = [`${describeFailures(failures)}.`, 'Waiting cannot help, so the command has stopped.'];
+  throw CommandFailed.of('member-unhealthy', 3, lines, hints.other('status'));
 }
 
 /** Advises a larger volume if one is full, even if its member is still healthy. Null otherwise. Pure. */
@@ -49,8 +64,25 @@ export function adviseGrowth(hints: CommandHints, seen: Observation): Advice | n
   };
 }
 
-/** The advice for a member's problem, other than a new instance or a larger volume. Pure. */
-export function adviseOnProblem(hints: CommandHints, node: string, { kind, remedy }: MemberProblem): Advice {
+/** Advises a new machine for a service that keeps failing without a known remedy. Its member is down already, and keeps its data. */
+function adviseTrial(hints: CommandHints, node: string): Advice {
+  return {
+    sentence: `${node}: A new machine keeps its data, and discards every change that was made by hand on its root disk. To find the cause first: ${hints.other('logs', `${node} --since 15m`).text}`,
+    next: hints.other('replace', node),
+    cure: 'new-instance',
+    trial: node,
+  };
+}
+
+/** The advice for a member's problem, other than a larger volume. `mayTryMachine` allows a new instance for a crash. Pure. */
+export function adviseOnProblem(
+  hints: CommandHints,
+  node: string,
+  { kind, remedy }: MemberProblem,
+  mayTryMachine = false,
+): Advice {
+  if (mayTryMachine && remedy === undefined && ['bad-setting', 'crashing'].includes(kind))
+    return adviseTrial(hints, node);
   if (remedy?.command !== undefined) {
     const { via, words } = remedy.command;
     const [sentence, line] = [`${node}: ${remedy.instruction}`, words.map(shellWord).join(' ')];
@@ -64,6 +96,7 @@ export function adviseOnProblem(hints: CommandHints, node: string, { kind, remed
   if (kind === 'catching-up')
     return {
       sentence: `${node} is catching up. Wait, and read its log if it makes no progress.`,
+      next: hints.other('logs', `${node} --since 15m`),
       cure: 'wait',
     };
   const instruction = remedy?.instruction ?? describeInspection(kind, hints.other('replace', node).text);

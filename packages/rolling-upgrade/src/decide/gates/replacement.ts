@@ -13,11 +13,12 @@ export function replacementRunning({ observation, replacement }: NodeSite): Verd
     : notYet(on, `${replacement} is ${state}`, { state });
 }
 
-/** Gate: the replacement has not been terminated. Otherwise it is launched again, as a new attempt with a new idempotency token. */
+/** Gate: the replacement has not been terminated. Otherwise it is launched again, as a new attempt with a new idempotency token. One that was stopped halts the run. */
 export function replacementLives({ observation, replacement }: NodeSite): Verdict {
   const on = 'replacement-lives';
   const seen = replacement === null ? undefined : byId(observation.cloud.instances).get(replacement);
   const state = seen?.state;
+  if (state === 'stopped') return no(on, `its new instance ${replacement ?? ''} is stopped`);
   if (state !== 'terminated' && state !== 'shutting-down')
     return holds(on, 'its termination has not been observed');
   // Only the cloud knows the cause, such as a denied KMS key, a volume quota or a host failure.

@@ -123,5 +123,9 @@ function isTerminationAccepted(here: NodeSite, instance: string): boolean {
   if (state?.kind !== 'acted' || state.effect.kind !== 'terminate') return false;
   const isWaiting = ({ node }: NodeSite['move']): boolean =>
     subjectOf(here.progress, node).stage === 'before';
-  return state.effect.instance === instance && unfinished(here).some(isWaiting);
+  return (
+    here.progress.phase.kind === 'running' &&
+    state.effect.instance === instance &&
+    unfinished(here).some(isWaiting)
+  );
 }

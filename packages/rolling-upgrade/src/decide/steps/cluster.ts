@@ -49,25 +49,42 @@ export const restoreGuard: Step<Site> = {
 };
 
 /** After an abort: terminates replacements that were launched ahead and never used. */
-export const removeUnused: Step<Site> = {
-  name: 'remove-unused',
-  before: [],
-  act: (here) => {
-    const [instance] = unused(here);
-    return instance === undefined ? null : { kind: 'terminate', instance };
-  },
-  after: [
-    (here) => {
-      const left = unused(here);
-      return left.length === 0
-        ? holds('none-unused', 'nothing is left over')
-        : notYet('none-unused', left.join(', '), { left });
+export const removeUnused: Step<Site> = terminating(unused);
+
+/** Terminates the spare instances that an earlier run has left. */
+export const removeSpares: Step<Site> = terminating(listSpares);
+
+function terminating(list: (here: Site) => readonly string[]): Step<Site> {
+  return {
+    name: 'remove-unused',
+    before: [],
+    act: (here) => {
+      const [instance] = list(here);
+      return instance === undefined ? null : { kind: 'terminate', instance };
     },
-  ],
-  acts: 'on-a-fresh-look',
-  shownBy: 'a-later-look',
-  seen: 'once',
-};
+    after: [
+      (here) => {
+        const left = list(here);
+        return left.length === 0
+          ? holds('none-unused', 'nothing is left over')
+          : notYet('none-unused', left.join(', '), { left });
+      },
+    ],
+    acts: 'on-a-fresh-look',
+    shownBy: 'a-later-look',
+    seen: 'once',
+  };
+}
+
+/** Safety rule: an instance is no spare unless its node's volume is seen at another one, because a person may have moved it since the plan. */
+function listSpares({ plan, observation: { cloud } }: Site): readonly string[] {
+  return cloud.instances.flatMap(({ id, node, state }) => {
+    if (plan.spares?.includes(id) !== true || state === 'terminated' || state === 'shutting-down') return [];
+    const volume = plan.nodes.find(({ name }) => name === node)?.volume ?? '';
+    const attachment = byId(cloud.volumes).get(volume)?.attachment;
+    return attachment?.kind === 'attached' && attachment.instance !== id ? id : [];
+  });
+}
 
 function unused({ plan, progress, observation }: Site): readonly string[] {
   return plan.moves

@@ -1,7 +1,7 @@
 import type { Effect } from '../../journal/effect.js';
-import { subjectOf } from '../../journal/progress.js';
+import { hasPassed, subjectOf } from '../../journal/progress.js';
 import { holds, no, notApplicable, notYet, reopen, type Verdict } from '../../journal/verdict.js';
-import { isHealthyVoter } from '../../model/health.js';
+import { answerOf, isHealthyVoter } from '../../model/health.js';
 import type { StepName } from '../../model/step-name.js';
 import { fenced } from '../gates/fenced.js';
 import { othersWhole } from '../gates/others-whole.js';
@@ -163,9 +163,22 @@ function unlisted(here: NodeSite): Verdict {
 
 /** A removed member that restarts may join again by itself. */
 function staysUnlisted(here: NodeSite): Verdict {
-  return isListed(here, here.subject) === true
-    ? reopen(on, 'remove-member', 'it is still a voter')
-    : unlisted(here);
+  if (isListed(here, here.subject) === true) return reopen(on, 'remove-member', 'it is still a voter');
+  return isRemovedWithoutQuorum(here) ? holds(on, 'it was removed, and has not returned') : unlisted(here);
+}
+
+/**
+ * An abort must end a resize before a lost quorum can be repaired. Safety rule: a quorum has confirmed the removal, and the member is
+ * stopped or no remaining one lists it.
+ */
+function isRemovedWithoutQuorum({ plan, progress, observation, subject }: NodeSite): boolean {
+  if (progress.phase.kind !== 'aborting' || !hasPassed(progress, subject, 'remove-member')) return false;
+  const lists = plan.nodes.flatMap(({ name }) => {
+    const answer = name === subject ? null : answerOf(observation, name, plan.settings.freshMs);
+    return answer === null || answer.voters.length === 0 ? [] : [answer.voters];
+  });
+  if (lists.some((voters) => voters.includes(subject))) return false;
+  return lists.length > 0 || hasPassed(progress, subject, 'take-down');
 }
 
 /** `resume` revokes an abort, but cannot bring back a node that the abort has removed. */

@@ -1,0 +1,56 @@
+import { prng } from '@moult/rolling-upgrade/simulator';
+import { netFaults } from './faults.js';
+import { netOperations, type Point } from './operations.js';
+
+/** The state of the operation when the fault strikes. An operation that cannot be paused is interrupted instead. */
+const states = ['running', 'paused', 'halted', 'killed'] as const;
+
+/** One combination of the net. */
+export interface NetCase extends Point {
+  readonly title: string;
+  readonly service: 'leader' | 'leaderless';
+  readonly operation: string;
+  readonly state: (typeof states)[number];
+  readonly fault: string;
+  readonly node: string;
+}
+
+/**
+ * Lists every combination. Each fault strikes every node, which covers the leader, a finished node, the current one and a waiting one. The
+ * simulator can neither resize a leaderless cluster nor back it up, which a finalization and a restore need.
+ */
+export function listNetCases(): readonly NetCase[] {
+  return Object.entries(netOperations).flatMap(([operation, { sizes, points, hasOwnSteps }]) => {
+    const services =
+      sizes === undefined && !['finalization', 'restore'].includes(operation)
+        ? (['leader', 'leaderless'] as const)
+        : (['leader'] as const);
+    const nodes = sizes === undefined ? ['kv-1', 'kv-2', 'kv-3'] : ['kv-1', 'kv-3', 'kv-4', 'kv-5'];
+    const strikes = Object.keys(netFaults).flatMap((fault) => nodes.map((node) => ({ fault, node })));
+    const moments = states
+      .filter((state) => state !== 'halted' || hasOwnSteps !== true)
+      .flatMap((state) => points.map((point) => ({ state, ...point })));
+    return services.flatMap((service) =>
+      moments.flatMap((moment) =>
+        strikes.map((strike) => addTitle({ service, operation, ...moment, ...strike })),
+      ),
+    );
+  });
+}
+
+function addTitle(one: Omit<NetCase, 'title'>): NetCase {
+  const { service, operation, state, step, nth, node, fault } = one;
+  return { ...one, title: `${service} ${operation} ${state} at ${step} ${String(nth)}, ${node} ${fault}` };
+}
+
+/** Draws `count` cases of each operation. */
+export function sampleNetCases(seed: number, count: number): readonly NetCase[] {
+  const random = prng(seed);
+  const shuffled = listNetCases()
+    .map((one) => ({ one, rank: random() }))
+    .toSorted((a, b) => a.rank - b.rank)
+    .map(({ one }) => one);
+  return [...Map.groupBy(shuffled, ({ operation }) => operation).values()].flatMap((all) =>
+    all.slice(0, count),
+  );
+}

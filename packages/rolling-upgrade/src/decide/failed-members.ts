@@ -1,0 +1,168 @@
+import { hasPassed, subjectOf } from '../journal/progress.js';
+import type { Verdict } from '../journal/verdict.js';
+import { findFailure, type MemberFailure } from '../model/failures.js';
+import type { GateName } from '../model/gate-name.js';
+import { answerOf, isHealthyVoter } from '../model/health.js';
+import { quorumOf } from '../model/quorum.js';
+import type { StepName, Subject } from '../model/step-name.js';
+import { hasLeader, isDescribed } from '../plan/traits.js';
+import { findOpenConversion, halfConverted } from './data-site.js';
+import { isListed } from './membership.js';
+import { excused, expectedMembers, moveOf, replacementOf, type Situation, unfinished } from './site.js';
+
+type Run = Pick<Situation, 'plan' | 'progress'>;
+
+/** Whether the run has stopped a node's member, or will create it, and has not started it yet. */
+function awaitsStart(run: Run, node: string): boolean {
+  const { stage, steps } = subjectOf(run.progress, node);
+  if (stage === 'before') return run.plan.forms === 'yes' && run.plan.moves.some((one) => one.node === node);
+  return stage === 'out' && !['acted', 'passed'].includes(steps['start-service']?.kind ?? '');
+}
+
+/** The members that show a failure in this observation, apart from those that are down because of the run's own work. */
+export function listFailedMembers(situation: Situation): readonly MemberFailure[] {
+  // A data conversion stops members, and replaces lost instances by itself.
+  if (halfConverted(situation) !== null) return [];
+  const { plan, progress, observation } = situation;
+  const failures = expectedMembers(situation).flatMap((node) => {
+    if (isHealthyVoter(observation, node, plan.settings.freshMs) || awaitsStart(situation, node)) return [];
+    const move = moveOf(plan, node);
+    const isMoved = subjectOf(progress, node).stage !== 'before';
+    const failure = findFailure(
+      observation,
+      node,
+      (isMoved ? replacementOf(progress, node) : null) ?? move.from,
+    );
+    return failure === null || isCuredByRun(situation, failure) ? [] : failure;
+  });
+  return plan.forms === 'yes' ? omitEarlyCrashes(situation, failures) : failures;
+}
+
+/** The run launches a terminated replacement again. While a rebuilt member copies the data, its peers may still report its old state. */
+function isCuredByRun({ plan, progress, observation }: Situation, { node, kind }: MemberFailure): boolean {
+  const { stage, steps } = subjectOf(progress, node);
+  if (stage === 'before' || hasPassed(progress, node, 'retire-old')) return false;
+  const { phase } = progress;
+  // An abort after a halt finishes no node.
+  if (phase.kind === 'aborting' && phase.after !== null) return false;
+  if (kind === 'instance-terminated') return steps.launch !== undefined;
+  const isCopying =
+    moveOf(plan, node).rebuild === true && answerOf(observation, node, plan.settings.freshMs) === null;
+  return kind === 'stale-data' && stage === 'out' && isCopying;
+}
+
+/** Members that start together may restart until their peers exist, so a crash counts only once no peer can change any more. */
+function omitEarlyCrashes(
+  situation: Situation,
+  failures: readonly MemberFailure[],
+): readonly MemberFailure[] {
+  const { plan, observation } = situation;
+  const exempt = excused(situation);
+  const isSettled = plan.nodes.every(
+    ({ name }) =>
+      exempt.has(name) ||
+      isHealthyVoter(observation, name, plan.settings.freshMs) ||
+      failures.some(({ node }) => node === name),
+  );
+  return isSettled ? failures : failures.filter(({ kind }) => kind !== 'crashing' && kind !== 'stopped');
+}
+
+/** The gates that hold only once the members are healthy. */
+const memberGates: ReadonlySet<string> = new Set<GateName>([
+  'caught-up',
+  'groups-without-node',
+  'leadership-elsewhere',
+  'not-leader',
+  'others-whole',
+  'quorum-without-node',
+  'seen-by-all',
+  'service-runs',
+  'tolerance-restored',
+]);
+
+/** The steps whose calls only a cluster with a quorum accepts. */
+const quorumSteps: ReadonlySet<StepName> = new Set<StepName>([
+  'add-member',
+  'after-run',
+  'before-run',
+  'finish-resize',
+  'hand-over',
+  'promote-member',
+  'rebuild-member',
+  'remove-member',
+  'restore-guard',
+  'save-snapshot',
+  'set-guard',
+  'undo-calls',
+]);
+
+/** A step that cannot pass yet. `open` are the verdicts that it waits for, and empty if it repeats a call. */
+export interface Waiting {
+  readonly subject: Subject;
+  readonly step: StepName;
+  readonly open: readonly Verdict[];
+}
+
+/**
+ * The confirmed failures because of which a wait cannot end. Safety rule: the steps that move a node's state wait for no member, so they
+ * continue, and the node is not left down.
+ */
+export function findBlockingFailures(situation: Situation, waiting: Waiting): readonly MemberFailure[] {
+  const { failures = [] } = situation;
+  if (failures.length === 0) return [];
+  const needsQuorum = quorumSteps.has(waiting.step) || waiting.open.some(({ on }) => on === 'member-changed');
+  if (needsQuorum && !hasQuorumLeft(situation, failures)) return failures;
+  // The gates of a removal apply only to a voter, and a quorum has yet to say whether the node is one.
+  if (waiting.step === 'remove-member' && isListed(situation, waiting.subject) === 'unknown') return [];
+  const exempt = excused(situation);
+  return failures.filter(({ node }) =>
+    node === waiting.subject
+      ? needsOwnMember(situation, waiting)
+      : !exempt.has(node) && waiting.open.some(({ on }) => on !== 'service-runs' && memberGates.has(on)),
+  );
+}
+
+function hasQuorumLeft(situation: Situation, failures: readonly MemberFailure[]): boolean {
+  const { plan, progress } = situation;
+  const isLearner = (node: string): boolean =>
+    plan.resize !== undefined &&
+    moveOf(plan, node).change === 'join' &&
+    !hasPassed(progress, node, 'promote-member');
+  const members = expectedMembers(situation).filter((node) => !isLearner(node));
+  const left = members.filter(
+    (name) => !awaitsStart(situation, name) && !failures.some(({ node }) => node === name),
+  );
+  return left.length >= quorumOf(members.length);
+}
+
+/** Before its move, a failed member is simply replaced, unless the marker has to be written or read through it. */
+function needsOwnMember({ plan, progress }: Run, { subject, step, open }: Waiting): boolean {
+  if (subjectOf(progress, subject).stage !== 'before')
+    return step === 'promote-member' || open.some(({ on }) => memberGates.has(on));
+  const usesMarker = !hasLeader(plan.service) || isDescribed(plan.service);
+  return step === 'save-snapshot' && usesMarker && moveOf(plan, subject).place !== 'unhealthy';
+}
+
+/** The nodes at which a stopped run would halt if it were resumed, given the failed nodes and the stopped instances. Pure. */
+export function selectBlockingNodes(
+  run: Run,
+  failed: readonly string[],
+  stopped: readonly string[],
+): readonly string[] {
+  if (findOpenConversion(run) !== null) return [];
+  const members = expectedMembers(run);
+  const isToBeReplaced = (node: string): boolean =>
+    subjectOf(run.progress, node).stage === 'before' &&
+    unfinished(run).some((move) => move.node === node && ['absent', 'unhealthy'].includes(move.place));
+  const withoutInstance = unfinished(run).flatMap(({ node }) =>
+    stopped.includes(replacementOf(run.progress, node) ?? '') ? node : [],
+  );
+  const waitedFor = failed.filter(
+    (node) =>
+      members.includes(node) &&
+      !awaitsStart(run, node) &&
+      !isToBeReplaced(node) &&
+      run.plan.excused?.includes(node) !== true,
+  );
+  return [...new Set([...withoutInstance, ...waitedFor])];
+}

@@ -1,0 +1,82 @@
+import { byNode, groupByNode } from './index-of.js';
+import { describeProblems } from './list-problems.js';
+import type { Observation } from './observation.js';
+import type { MemberProblem, ProblemKind } from './problem.js';
+
+/** Positive evidence that a member does not recover by itself. A timeout or a missing listing is never such evidence. */
+export interface MemberFailure {
+  readonly node: string;
+  readonly kind: ProblemKind | 'instance-stopped' | 'instance-terminated';
+  /** A clause that names the node. */
+  readonly because: string;
+}
+
+/** The problems that waiting does not cure. A full volume is not among them, because it can be enlarged during a run. */
+const lastingKinds: ReadonlySet<ProblemKind> = new Set<ProblemKind>([
+  'bad-setting',
+  'crashing',
+  'damaged-data',
+  'machine-fault',
+  'stale-data',
+  'stopped',
+  'wrong-version',
+]);
+
+/** Returns the failure of a node's member, or null. `instance` is the one that should run the member, if that is known. Pure. */
+export function findFailure(
+  { cloud, service }: Pick<Observation, 'cloud' | 'service'>,
+  node: string,
+  instance: string | null = null,
+): MemberFailure | null {
+  const answer = byNode(service.members).get(node)?.answer;
+  if (answer === undefined || (answer.kind === 'answered' && answer.healthy)) return null;
+  const states = (groupByNode(cloud.instances).get(node) ?? [])
+    .filter(({ id }) => instance === null || id === instance)
+    .map(({ state }) => state);
+  // Safety rule: only a listed instance counts, because a stale listing may lack a running one.
+  const isOff = states.length > 0 && states.every((state) => state === 'stopped' || state === 'terminated');
+  if (!isOff || answer.kind === 'answered') return findLastingProblem(node, answer.problems ?? []);
+  return states.includes('stopped')
+    ? { node, kind: 'instance-stopped', because: `the instance of ${node} is stopped` }
+    : { node, kind: 'instance-terminated', because: `the instance of ${node} was terminated` };
+}
+
+function findLastingProblem(node: string, problems: readonly MemberProblem[]): MemberFailure | null {
+  // A member returns by itself once its volume works or has room, whatever else it reports meanwhile.
+  if (problems.some(({ kind }) => kind === 'volume-stalled' || kind === 'disk-full')) return null;
+  const lasting = problems.filter(({ kind }) => lastingKinds.has(kind));
+  const [first] = lasting;
+  return first === undefined
+    ? null
+    : { node, kind: first.kind, because: `${node}: ${describeProblems(lasting)}` };
+}
+
+/** The failures of all observed members. Pure. */
+export function listFailures(seen: Pick<Observation, 'cloud' | 'service'>): readonly MemberFailure[] {
+  return seen.service.members.flatMap(({ node }) => findFailure(seen, node) ?? []);
+}
+
+/**
+ * How long (ms) a failure must be observed before it ends a wait. That outlasts a restart by hand, and the 15 s for which a run reuses its
+ * inspection of a member.
+ */
+const confirmMs = 20_000;
+
+/** Confirms failures over consecutive observations. A terminated instance needs no confirmation, because it cannot return. */
+export class FailureWatch {
+  #since: ReadonlyMap<string, number> = new Map<string, number>();
+
+  /** Takes the failures of the observation at `at`, and returns those that are confirmed. */
+  confirm(at: number, failures: readonly MemberFailure[]): readonly MemberFailure[] {
+    const since = new Map(failures.map(({ node }) => [node, this.#since.get(node) ?? at]));
+    this.#since = since;
+    return failures.filter(
+      ({ node, kind }) => kind === 'instance-terminated' || at - (since.get(node) ?? at) >= confirmMs,
+    );
+  }
+}
+
+/** Joins the causes of some failures. Pure. */
+export function describeFailures(failures: readonly MemberFailure[]): string {
+  return failures.map(({ because }) => because).join('; ');
+}

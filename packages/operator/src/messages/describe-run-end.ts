@@ -148,6 +148,11 @@ const healthSteps: readonly Halt['step'][] = ['after-start', 'prove'];
 /** Why a run halted, in one line. A member's problem precedes the deadline that it made the run miss. Pure. */
 export function summariseHalt(halt: Halt, roles: RoleNames): string {
   const because = renameRolesInMessage(halt.because, roles);
+  const failures = halt.evidence.filter(({ kind }) => kind === 'no');
+  // The engine's sentence joins the problems of all failed members, which are often the same. The evidence has each of them.
+  const [failure, ...others] = failures.every(isMemberCause) ? orderCauses(failures) : [];
+  if (failure !== undefined)
+    return `${failure.says}${others.length === 0 ? '' : ' (other members fail too)'}`;
   const [cause] = orderCauses(halt.evidence.filter(isMemberCause));
   const isTimeout = haltCause(halt) === 'deadline-exceeded' && healthSteps.includes(halt.step);
   return cause !== undefined && isTimeout ? `${cause.says} (${because})` : because;

@@ -128,6 +128,21 @@ describe('the end of a run', () => {
     ]);
   });
 
+  test('a halt for several failed members begins with one of their problems', () => {
+    const causes = [
+      causeOf('kv-1'),
+      causeOf('kv-2'),
+      { ...causeOf('kv-3'), says: 'kv-3: its data is damaged' },
+    ];
+    const evidence = causes.map((one) => ({ ...one, kind: 'no' }) as const);
+    const because = causes.map(({ says }) => says).join('; ');
+    expect(formatEnd({ kind: 'halted', halt: { ...halt, because, evidence } }).slice(0, 3)).toEqual([
+      `halted at consul-2 prove: kv-1, kv-2: ${log} (other members fail too)`,
+      '  seen: member-health: as above',
+      '  seen: member-health: kv-3: its data is damaged',
+    ]);
+  });
+
   test('a refused call is quoted once, and a step of the whole cluster has no internal name', () => {
     const [subject, step] = ['cluster.opening', 'before-run'] as const;
     const evidence = [{ kind: 'no', on: 'service-call', says: log, evidence: {} }] as const;

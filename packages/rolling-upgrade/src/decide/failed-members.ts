@@ -1,6 +1,6 @@
 import { hasPassed, subjectOf } from '../journal/progress.js';
 import type { Verdict } from '../journal/verdict.js';
-import { findFailure, type MemberFailure } from '../model/failures.js';
+import { findFailure, listUnfitMembers, type MemberFailure } from '../model/failures.js';
 import type { GateName } from '../model/gate-name.js';
 import { answerOf, isHealthyVoter } from '../model/health.js';
 import { quorumOf } from '../model/quorum.js';
@@ -24,6 +24,8 @@ export function listFailedMembers(situation: Situation): readonly MemberFailure[
   // A data conversion stops members, and replaces lost instances by itself.
   if (halfConverted(situation) !== null) return [];
   const { plan, progress, observation } = situation;
+  const unfit = listUnfitMembers(observation, expectedMembers(situation));
+  if (unfit.length > 0) return unfit;
   const failures = expectedMembers(situation).flatMap((node) => {
     if (isHealthyVoter(observation, node, plan.settings.freshMs) || awaitsStart(situation, node)) return [];
     const move = moveOf(plan, node);

@@ -69,8 +69,7 @@ function nextCommands(situation: Situation, stuck: Stuck): readonly NextCommand[
     command: 'rollback',
     when: 'to end the run here and roll back to the previous image',
   };
-  // Resuming would meet a failed member again.
-  const usual = isMemberFailure(stuck) ? [abort, resume] : [resume, abort];
+  const usual = wouldRecur(stuck) ? [abort, resume] : [resume, abort];
   if (stage === 'before') return usual;
   // The node is already on its old root volume, so it needs no rollback plan.
   if (stage === 'proven' && root?.course === 'back')
@@ -81,6 +80,13 @@ function nextCommands(situation: Situation, stuck: Stuck): readonly NextCommand[
   // If an upgrade halts while its first node tests the image, suggest a rollback first: resuming with a bad image would halt again.
   const isOnTrial = isSuspect && trialSteps.has(step) && plan.forms === 'no' && plan.intent === 'upgrade';
   return isOnTrial ? [rollback, resume, abort] : [...usual, rollback];
+}
+
+/** Resuming would meet a failed member again, or repeat the call that has silenced one. */
+function wouldRecur(stuck: Stuck): boolean {
+  return (
+    isMemberFailure(stuck) || stuck.evidence.some(({ kind, on }) => kind === 'no' && on === 'calls-sent')
+  );
 }
 
 /** The commands to suggest while the data is half converted. Null if the usual ones apply. */

@@ -32,7 +32,9 @@ export function putCausesFirst(
 /** The reported problems of the members that should be running. */
 function listMemberCauses(situation: Situation): readonly Verdict[] {
   return situation.observation.service.members.flatMap((member) => {
-    if (member.answer.problems === undefined || isStoppedByRun(situation, member.node)) return [];
+    const { answer } = member;
+    const hasCause = answer.problems !== undefined || (answer.kind === 'silent' && answer.isUnfit === true);
+    if (!hasCause || isStoppedByRun(situation, member.node)) return [];
     const problems = listProblems(member);
     return problems[0] === undefined
       ? []

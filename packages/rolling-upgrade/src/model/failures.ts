@@ -1,5 +1,5 @@
 import { byNode, groupByNode } from './index-of.js';
-import { describeProblems } from './list-problems.js';
+import { describeProblems, listProblems } from './list-problems.js';
 import type { Observation } from './observation.js';
 import type { MemberProblem, ProblemKind } from './problem.js';
 
@@ -51,6 +51,22 @@ function findLastingProblem(node: string, problems: readonly MemberProblem[]): M
     : { node, kind: first.kind, because: `${node}: ${describeProblems(lasting)}` };
 }
 
+/**
+ * The failures of members whose answers all lack the same value, which shows that the description is wrong. Safety rule: a single member may
+ * lack a value only because it is still starting. Pure.
+ */
+export function listUnfitMembers(
+  { service }: Pick<Observation, 'service'>,
+  nodes: readonly string[],
+): readonly MemberFailure[] {
+  const unfit = service.members.flatMap((member) => {
+    const [problem] = nodes.includes(member.node) ? listProblems(member) : [];
+    return problem?.kind === 'unfit-answer' ? [{ node: member.node, ...problem }] : [];
+  });
+  if (unfit.length < nodes.length || new Set(unfit.map(({ message }) => message)).size > 1) return [];
+  return unfit.map(({ node, kind, message }) => ({ node, kind, because: `${node}: ${message}` }));
+}
+
 /** The failures of all observed members. Pure. */
 export function listFailures(seen: Pick<Observation, 'cloud' | 'service'>): readonly MemberFailure[] {
   return seen.service.members.flatMap(({ node }) => findFailure(seen, node) ?? []);
@@ -62,6 +78,9 @@ export function listFailures(seen: Pick<Observation, 'cloud' | 'service'>): read
  */
 const confirmMs = 20_000;
 
+/** The same for answers that do not fit. All members of a new cluster may lack a value until they have found each other. */
+const confirmUnfitMs = 60_000;
+
 /** Confirms failures over consecutive observations. A terminated instance needs no confirmation, because it cannot return. */
 export class FailureWatch {
   #since: ReadonlyMap<string, number> = new Map<string, number>();
@@ -71,7 +90,9 @@ export class FailureWatch {
     const since = new Map(failures.map(({ node }) => [node, this.#since.get(node) ?? at]));
     this.#since = since;
     return failures.filter(
-      ({ node, kind }) => kind === 'instance-terminated' || at - (since.get(node) ?? at) >= confirmMs,
+      ({ node, kind }) =>
+        kind === 'instance-terminated' ||
+        at - (since.get(node) ?? at) >= (kind === 'unfit-answer' ? confirmUnfitMs : confirmMs),
     );
   }
 }

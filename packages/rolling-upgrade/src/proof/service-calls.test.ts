@@ -211,7 +211,9 @@ describe('safeToStop', () => {
     const cluster = createCluster();
     cluster.report = (node) => (cluster.settings.has(`drain ${node}`) ? 'silent' : {});
     const because = expect.stringContaining('kv-1 stopped answering after the call "drain"') as unknown;
-    expect(await cluster.upgrade()).toMatchObject({ halt: { because } });
+    expect(await cluster.upgrade()).toMatchObject({
+      halt: { because, next: [{ command: 'abort' }, { command: 'resume' }] },
+    });
     expect(cluster.log.filter((request) => request === 'send drain kv-1')).toHaveLength(1);
     expect(cluster.state()).toEqual({ ...original, balancer: 'changed' });
     expect(cluster.world.effects.has('stop-service')).toBe(false);

@@ -13,7 +13,7 @@ import { decideOn } from './testing/decide-on.js';
 const hints = commandHints('infra-v2', 'upgrade', 'nx');
 
 test.each<[RunEnd, string]>([
-  [{ kind: 'interrupted', at: 'safe-point' }, 'stopped at a safe point: no node is out.'],
+  [{ kind: 'interrupted', at: 'safe-point' }, 'stopped at a safe point: the run has left no node out.'],
   [{ kind: 'interrupted', at: 'now' }, 'stopped immediately; the journal is complete.'],
   [{ kind: 'finished', outcome: 'aborted', left: [] }, 'aborted: the run left no node out.'],
 ])('the end of a run %j says what state the cluster is in', (end, sentence) => {

@@ -20,6 +20,7 @@ import { distanceInvariants } from './data/distance.js';
 import { describedCreationInvariants } from './data/described-creation.js';
 import { emptyStartInvariants } from './data/empty-start.js';
 import { adviceInvariants } from './data/advice.js';
+import { waitInvariants } from './data/waits.js';
 import { evidenceInvariants } from './data/evidence.js';
 import { formattingInvariants } from './data/formatting.js';
 import { imageInvariants } from './data/images.js';
@@ -130,6 +131,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...survivorInvariants,
   ...evidenceInvariants,
   ...adviceInvariants,
+  ...waitInvariants,
   ...diagnosisInvariants,
   ...stalledVolumeInvariants,
   ...distanceInvariants,

@@ -143,14 +143,18 @@ test('a run that stops without an error has its reasons and the next command', a
   const hints = commandHints('infra-v2', 'upgrade', 'bin');
   const output = await longCommand('--json', () => {
     const reasons = ['interrupted', 'stopped-at-safe-point'] as const;
-    sayOutcome({ lines: ['stopped at a safe point: no node is out.'], reasons, next: hints.again });
+    sayOutcome({
+      lines: ['stopped at a safe point: the run has left no node out.'],
+      reasons,
+      next: hints.again,
+    });
     say('report: report.html');
     return 130;
   });
   expect(resultOf(output)).toMatchObject({
     exitCode: 130,
     reasons: ['interrupted', 'stopped-at-safe-point'],
-    message: 'stopped at a safe point: no node is out.',
+    message: 'stopped at a safe point: the run has left no node out.',
     next: hints.again.text,
   });
 });

@@ -113,7 +113,7 @@ function describeInWords(end: RunEnd, roles: RoleNames): readonly string[] {
       return [`paused: ${end.because}`];
     case 'interrupted':
       return end.at === 'safe-point'
-        ? ['stopped at a safe point: no node is out.', toResume]
+        ? ['stopped at a safe point: the run has left no node out.', toResume]
         : ['stopped immediately; the journal is complete.', toResume];
     case 'busy':
       return [`${end.by} holds the lease of this cluster, until ${clockText(end.until)} at least.`];

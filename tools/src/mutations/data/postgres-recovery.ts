@@ -1,12 +1,5 @@
-import type { DataInvariant, Mutation } from '../mutation.js';
-
-/** Returns a builder of mutations in one file, which one test file kills. */
-function target(
-  file: string,
-  tests: string,
-): (rule: string, find: string, put: string, test: string) => Mutation {
-  return (rule, find, put, test) => ({ rule, file, find, put, test: [`${tests}.test.ts`, test] });
-}
+import type { DataInvariant } from '../mutation.js';
+import { target } from './target.js';
 
 const [image, imageTests, probe] = [
   'images/postgres/cluster',

@@ -1,0 +1,100 @@
+import type { DataInvariant } from '../mutation.js';
+import { target } from './target.js';
+
+const [engine, operator] = ['packages/rolling-upgrade/src', 'packages/operator/src'];
+const inEngine = (file: string): ReturnType<typeof target> =>
+  target(`${engine}/${file}.ts`, `${engine}/proof/failed-members`);
+const inOperator = (file: string): ReturnType<typeof target> =>
+  target(`${operator}/${file}.ts`, `${operator}/commands/state-advice`);
+
+const failures = inEngine('model/failures');
+
+/** Invariants of the waits that end early, and of the advice that follows. */
+export const waitInvariants: readonly DataInvariant[] = [
+  {
+    id: 'waits-end-on-evidence',
+    rules: [
+      failures('a missing listing is no evidence', 'states.length > 0 &&', '', 'a missing listing'),
+      failures('a stall excuses a crash', "kind === 'volume-stalled' ||", '', 'a missing listing'),
+      failures('only some problems last', 'lastingKinds.has(kind)', 'true', 'a run outwaits'),
+      failures('a failure is confirmed', '>= confirmMs', '>= 0', 'a run outwaits'),
+      inEngine('perform/monitor')('progress is no failure', '!advancing.has(node)', 'true', 'a run outwaits'),
+      inEngine('decide/failed-members')(
+        'a call needs the quorum',
+        'needsQuorum &&',
+        'false &&',
+        'needs the quorum',
+      ),
+    ],
+    callSites: [
+      inEngine('decide/decide-step')(
+        'a wait asks',
+        'haltForFailures(situation, { subject, step: step.name, open })',
+        'null',
+        'halts within 30 s',
+      ),
+      inEngine('perform/run')('an abort continues', 'abort === null ||', 'true ||', 'one abort ends'),
+      inOperator('commands/apply/settings-restarts')(
+        'the settings ask',
+        'listFailures(seen)',
+        '[]',
+        'the net holds',
+      ),
+      inOperator('rollout/finalize')(
+        'a finalization asks',
+        'listFailures(observation)',
+        '[]',
+        'the net holds',
+      ),
+      inOperator('backup/restore-stages')(
+        'a restore asks',
+        'watch.confirm(seen.at, failures)',
+        '[]',
+        'the net holds',
+      ),
+    ],
+  },
+  {
+    id: 'advice-from-state',
+    rules: [
+      inEngine('decide/steps/cluster')(
+        'a spare has no volume',
+        '&& attachment.instance !== id',
+        '',
+        'is no spare',
+      ),
+      inOperator('provisioned/rollout/node-advice')(
+        'a rollback is finished',
+        "record.direction === 'back'",
+        'false',
+        'after an aborted rollback',
+      ),
+      inOperator('provisioned/rollout/member-advice')(
+        'a dropped member keeps its data',
+        'phase.left.includes(node)',
+        'true',
+        'the net holds',
+      ),
+      inOperator('provisioned/rollout/repair-advice')(
+        'only a minority gets a trial',
+        'failing < service.members.length / 2',
+        'true',
+        'most members crash',
+      ),
+    ],
+    callSites: [
+      inOperator('rollout/status')(
+        'status names the differences',
+        ': differences?.next',
+        ': undefined',
+        'names a spare instance',
+      ),
+      inOperator('provisioned/rollout/node-advice')(
+        'an image is blamed',
+        'blameImage(repair, seen, placed, directions)',
+        'repair',
+        'whose image fails',
+      ),
+    ],
+  },
+];

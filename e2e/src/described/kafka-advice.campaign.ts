@@ -1,3 +1,4 @@
+import { loadavg } from 'node:os';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { AdvisedCluster, findNext } from '../own-cluster/advised-cluster.js';
 import { builtMoult, TeamFolder } from '../own-cluster/team-folder.js';
@@ -47,7 +48,10 @@ function administer(words: string): Promise<string> {
 
 function report(what: string, began: number): number {
   const tookMs = performance.now() - began;
-  process.stdout.write(`measured: ${what} took ${(tookMs / 1_000).toFixed(1)} s\n`);
+  const [load = 0] = loadavg();
+  process.stdout.write(
+    `measured: ${what} took ${(tookMs / 1_000).toFixed(1)} s, at a load of ${load.toFixed(0)}\n`,
+  );
   return tookMs;
 }
 

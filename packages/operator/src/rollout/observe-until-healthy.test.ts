@@ -97,6 +97,17 @@ test('a briefly unhealthy member is queried again', async () => {
   );
 });
 
+test('a member that keeps crashing is not queried again', async () => {
+  const ports = portsOpenAfter(0);
+  const answer = { kind: 'silent', because: 'it keeps crashing', stopBlockers: [] } as const;
+  const observe = async (): ReturnType<typeof ports.driver.look> => {
+    const service = await ports.driver.look([]);
+    return { ...service, members: service.members.map((one, at) => (at === 0 ? { ...one, answer } : one)) };
+  };
+  await observeUntilHealthy({ ...ports, driver: { look: observe } }, scenario.release('2'));
+  expect(observationCount).toBe(1);
+});
+
 test('a member without an instance is not waited for', async () => {
   const without = { ...seen, cloud: { ...seen.cloud, instances: [] } };
   await observeUntilHealthy(portsOpenAfter(99, without), scenario.release('2'));

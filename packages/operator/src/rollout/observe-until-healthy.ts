@@ -13,7 +13,7 @@ import {
   type ObservedService,
 } from '@moult/rolling-upgrade/internal';
 import { emptyObservation } from './members.js';
-import type { TimeLimit } from './time-limit.js';
+import { type TimeLimit, TimeLimitReached } from './time-limit.js';
 
 /**
  * How often a cluster is observed before a member counts as unhealthy. On a busy host, an SSH login can outlast one observation and a
@@ -125,7 +125,7 @@ async function observeAgain(
   const observe = (): Promise<Observation> => gather(ports, release);
   const observing = deadlines?.extend(extraMs, observe) ?? observe();
   if (timeLimit === undefined) return observing;
-  return timeLimit.limit(observing, timeLimit.remainingMs() - reportMs).catch(() => null);
+  return timeLimit.limit(observing, -reportMs).catch(() => null);
 }
 
 /** A driver may have queries with deadlines of their own. If it outlasts the time limit, no member counts as having answered. */
@@ -133,22 +133,24 @@ function limitDriver(ports: ExtensiblePorts): ExtensiblePorts {
   const { driver, clock, timeLimit } = ports;
   if (timeLimit === undefined) return ports;
   const look: typeof driver.look = (nodes, ...rest) =>
-    timeLimit
-      .limit(driver.look(nodes, ...rest), timeLimit.remainingMs() + reportMs)
-      .catch((error: unknown) => {
-        if (timeLimit.remainingMs() > 0) throw error;
-        const answer = { kind: 'silent', because: errorMessage(error) } as const;
-        return { ...emptyObservation, members: nodes.map((node) => ({ node, at: clock.now(), answer })) };
-      });
+    timeLimit.limit(driver.look(nodes, ...rest), reportMs).catch((error: unknown) => {
+      if (!(error instanceof TimeLimitReached)) throw error;
+      const answer = { kind: 'silent', because: errorMessage(error) } as const;
+      return { ...emptyObservation, members: nodes.map((node) => ({ node, at: clock.now(), answer })) };
+    });
   return { ...ports, driver: { look } };
 }
 
-/** The nodes that need no second observation, which would only wait for them again: most members are down, or their volume has stalled. */
+/** The nodes that need no second observation, which would only wait for them again: they keep crashing, their volume has stalled, or most members are down. */
 function listExplainedNodes({ nodes }: Target, seen: Observation): readonly string[] {
-  const stalled = listStalledNodes(seen).map(({ node }) => node);
-  if (!isMajorityDown(nodes, seen)) return stalled;
+  // A healthy member checks another's stop only if that one keeps crashing.
+  const crashing = seen.service.members.filter(
+    ({ answer }) => answer.kind === 'silent' && answer.stopBlockers !== undefined,
+  );
+  const failed = [...listStalledNodes(seen), ...crashing].map(({ node }) => node);
+  if (!isMajorityDown(nodes, seen)) return failed;
   // A survivor whose instance has not answered may only have had a slow SSH login.
-  return [...stalled, ...listReachableNodes(seen)];
+  return [...failed, ...listReachableNodes(seen)];
 }
 
 function listReachableNodes({ cloud, guests }: Observation): readonly string[] {

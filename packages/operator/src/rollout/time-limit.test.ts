@@ -28,16 +28,25 @@ interface Hanging {
   readonly rounds?: number;
   /** Replaces the deadline that the connection prescribes. */
   readonly ownDeadlineMs?: number;
+  /** The round trip, which is known only after the first second. */
+  readonly roundTripMs?: number;
 }
 
 /** Makes the queries of `status` to five members, of which the first ones let every query and script time out. */
-async function queryAsStatus({ memberMs, hung, rounds = 1, ownDeadlineMs }: Hanging) {
+async function queryAsStatus({ memberMs, hung, rounds = 1, ownDeadlineMs, roundTripMs = 0 }: Hanging) {
   const scenario = new Scenario({ seed: 1, nodes: 5 });
   const { cloud, guests, service } = await scenario.observe();
   const [deadlines, timeLimit] = [new DeadlineExtension(), new TimeLimit()];
   const run = (_: string, script: { deadlineMs: number }) =>
     sleep(script.deadlineMs).then(() => Promise.reject(new Error('timeout')));
-  const unlimited = { memberMs, extraMs: deadlines.extraMs, run, secrets: () => Promise.resolve(new Map()) };
+  const began = Date.now();
+  const unlimited = {
+    roundTripMs: () => (Date.now() - began < 1_000 ? 0 : roundTripMs),
+    memberMs,
+    extraMs: deadlines.extraMs,
+    run,
+    secrets: () => Promise.resolve(new Map()),
+  };
   const connection = timeLimit.apply(unlimited as unknown as ClusterConnection, consul);
   const query = async (member: ObservedMember, at: number): Promise<ObservedMember> => {
     if (at >= hung) return member;
@@ -53,7 +62,6 @@ async function queryAsStatus({ memberMs, hung, rounds = 1, ownDeadlineMs }: Hang
     deadlines,
     timeLimit,
   };
-  const began = Date.now();
   const querying = (async () => {
     const seen = await observeUntilHealthy(ports, scenario.release('1'));
     // The state of a finalization needs an observation too.
@@ -83,6 +91,11 @@ test.each<Hanging>([
 test('status does not wait for a driver that ignores the limit', async () => {
   const { tookMs } = await queryAsStatus({ memberMs: 2_000, hung: 1, ownDeadlineMs: 100_000 });
   expect(tookMs).toBeLessThanOrEqual(2_000 + allowanceMs);
+});
+
+test('a round trip that is measured after the first query extends the limit', async () => {
+  const distant = { memberMs: 2_000, hung: 1, ownDeadlineMs: 15_000, roundTripMs: 300 };
+  expect(await queryAsStatus(distant)).toMatchObject({ answering: 4 });
 });
 
 test('the checks of a healthy cluster keep their own deadlines', async () => {

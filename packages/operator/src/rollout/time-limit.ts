@@ -13,6 +13,15 @@ const totalMs = 11_000;
 /** The round trips that each of these two stages adds at a distance: an SSH login, and several queries in sequence. */
 const stageRoundTrips = 48;
 
+/** Work was abandoned at the end of a {@link TimeLimit}. */
+export class TimeLimitReached extends Error {
+  override readonly name = 'TimeLimitReached';
+
+  constructor() {
+    super("no answer within this command's time limit");
+  }
+}
+
 /**
  * Limits the time that `status` waits for members, however many are down. It counts from the first connection. Once all members have
  * proved healthy, the remaining checks keep their own deadlines, because a large archive may need longer.
@@ -24,12 +33,12 @@ export class TimeLimit {
   #stage: 'observing' | 'checking' | 'lifted' = 'observing';
   #observation: Promise<Observation> | undefined;
 
-  /** The time (ms) until the end of the current stage. */
+  /** The time (ms) until the end of the current stage. Negative after it. */
   readonly remainingMs = (): number => {
     if (this.#stage === 'lifted') return Infinity;
     const travelMs = stageRoundTrips * (this.#timing.roundTripMs?.() ?? 0);
     const extraMs = this.#stage === 'observing' ? observationMs + travelMs : totalMs + 2 * travelMs;
-    return Math.max(0, this.#memberEndsAt + extraMs - Date.now());
+    return this.#memberEndsAt + extraMs - Date.now();
   };
 
   /** Returns a connection whose queries and scripts end with the limit. The first call starts the limit. */
@@ -51,11 +60,21 @@ export class TimeLimit {
     };
   }
 
-  /** Waits for `work`, by default until the end of the current stage. Then it rejects, and abandons the work. */
-  async limit<Value>(work: Promise<Value>, limitMs: number = this.remainingMs()): Promise<Value> {
-    if (limitMs === Infinity) return work;
+  /**
+   * Waits for `work` until `offsetMs` after the end of the current stage, and then abandons it.
+   * @throws {TimeLimitReached}
+   */
+  async limit<Value>(work: Promise<Value>, offsetMs = 0): Promise<Value> {
     const { promise: expiry, reject } = Promise.withResolvers<never>();
-    const timer = setTimeout(() => reject(new Error("no answer within this command's time limit")), limitMs);
+    let timer: NodeJS.Timeout | undefined;
+    // The end moves once the round trip has been measured.
+    const check = (): void => {
+      const leftMs = this.remainingMs();
+      if (leftMs === Infinity) return;
+      if (leftMs + offsetMs > 0) timer = setTimeout(check, leftMs + offsetMs);
+      else reject(new TimeLimitReached());
+    };
+    check();
     return Promise.race([work, expiry]).finally(() => clearTimeout(timer));
   }
 

@@ -17,6 +17,9 @@ export interface TestedLogin extends Omit<StoredLogin, 'isAccepted'> {
   readonly responding: readonly string[];
 }
 
+/** The part of a time limit (ms) that a member which hangs must leave for the checks after the logins. */
+const reservedMs = 2_000;
+
 type LoginFilter = (login: StoredLogin) => boolean;
 
 /** Tries the stored logins on every member. Rejects if they cannot be read. */
@@ -41,9 +44,8 @@ async function testLogin(
   nodes: readonly string[],
   timeLimit?: TimeLimit,
 ): Promise<TestedLogin> {
-  // A member that hangs must leave time for the checks that follow.
   const test = (node: string): Promise<boolean | null> =>
-    timeLimit?.limit(login.isAccepted(node), timeLimit.remainingMs() / 2) ?? login.isAccepted(node);
+    timeLimit?.limit(login.isAccepted(node), -reservedMs) ?? login.isAccepted(node);
   const answers = await Promise.all(nodes.map((node) => test(node).catch(() => null)));
   const accepting = nodes.filter((_, at) => answers[at] === true);
   const rejecting = nodes.filter((_, at) => answers[at] === false);

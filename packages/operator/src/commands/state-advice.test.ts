@@ -11,6 +11,8 @@ test.each([
   'leader upgrade halted at start-service 2, kv-1 lost with the majority',
   'leaderless rotation halted at mount-volume 2, kv-2 stopped',
   'leader growth killed at start-service 2, kv-4 lost with the majority',
+  'leader growth halted at add-member 2, kv-5 unreachable',
+  'leader rebuild halted at move-address 1, kv-3 crash-looping',
   'leader shrinking halted at retire-old 1, kv-4 crash-looping',
   'leader shrinking halted at remove-member 1, kv-4 terminated',
   'leader shrinking paused at remove-member 2, kv-1 lost with the majority',

@@ -5,6 +5,7 @@ import type { GateName } from '../model/gate-name.js';
 import { answerOf, isHealthyVoter } from '../model/health.js';
 import { quorumOf } from '../model/quorum.js';
 import type { StepName, Subject } from '../model/step-name.js';
+import { isUnlisted } from '../plan/situation.js';
 import { hasLeader, isDescribed } from '../plan/traits.js';
 import { findOpenConversion, halfConverted } from './data-site.js';
 import { isListed } from './membership.js';
@@ -82,7 +83,7 @@ const memberGates: ReadonlySet<string> = new Set<GateName>([
   'tolerance-restored',
 ]);
 
-/** The steps whose calls only a cluster with a quorum accepts. */
+/** The steps that pass only in a cluster with a quorum. */
 const quorumSteps: ReadonlySet<StepName> = new Set<StepName>([
   'add-member',
   'after-run',
@@ -90,6 +91,7 @@ const quorumSteps: ReadonlySet<StepName> = new Set<StepName>([
   'finish-resize',
   'hand-over',
   'promote-member',
+  'prove',
   'rebuild-member',
   'remove-member',
   'restore-guard',
@@ -113,7 +115,7 @@ export function findBlockingFailures(situation: Situation, waiting: Waiting): re
   const { failures = [] } = situation;
   if (failures.length === 0) return [];
   const needsQuorum = quorumSteps.has(waiting.step) || waiting.open.some(({ on }) => on === 'member-changed');
-  if (needsQuorum && !hasQuorumLeft(situation, failures)) return failures;
+  if (needsQuorum && !hasQuorumLeft(situation, failures, waiting.step)) return failures;
   // The gates of a removal apply only to a voter, and a quorum has yet to say whether the node is one.
   if (waiting.step === 'remove-member' && isListed(situation, waiting.subject) === 'unknown') return [];
   const exempt = excused(situation);
@@ -124,17 +126,14 @@ export function findBlockingFailures(situation: Situation, waiting: Waiting): re
   );
 }
 
-function hasQuorumLeft(situation: Situation, failures: readonly MemberFailure[]): boolean {
-  const { plan, progress } = situation;
-  const isLearner = (node: string): boolean =>
-    plan.resize !== undefined &&
-    moveOf(plan, node).change === 'join' &&
-    !hasPassed(progress, node, 'promote-member');
-  const members = expectedMembers(situation).filter((node) => !isLearner(node));
-  const left = members.filter(
-    (name) => !awaitsStart(situation, name) && !failures.some(({ node }) => node === name),
+/** Whether the voters that have not failed can form a quorum. While a node is checked, the run starts the others that it has stopped. */
+function hasQuorumLeft(situation: Situation, failures: readonly MemberFailure[], step: StepName): boolean {
+  const voters = expectedMembers(situation).filter((node) => !isUnlisted(node, situation.observation));
+  const left = voters.filter(
+    (name) =>
+      (step === 'prove' || !awaitsStart(situation, name)) && !failures.some(({ node }) => node === name),
   );
-  return left.length >= quorumOf(members.length);
+  return left.length >= quorumOf(voters.length);
 }
 
 /** Before its move, a failed member is simply replaced, unless the marker has to be written or read through it. */

@@ -150,7 +150,8 @@ function nextRepair(
   const down = replaceable.filter((state) => state.isDown && state.history !== 'blank');
   // A node without a vote cannot help to restore the quorum, and may need one to join.
   const voters = down.filter(({ isUnlisted }) => !isUnlisted);
-  if (down.length > 0) return { kind: 'replace', nodes: namesOf(voters.length > 0 ? voters : down) };
+  const helpful = voters.length === 0 && states.length - out.length >= quorum ? down : voters;
+  if (helpful.length > 0) return { kind: 'replace', nodes: namesOf(helpful) };
   // Without a quorum, running members are unhealthy whatever the state of their instances, so replacing them would not help.
   // An alarm makes them unhealthy too, but does not explain one that is silent.
   const hangsDuringAlarm = unknown.length > 0 && service.unsafe.some(({ setting }) => setting === 'alarm');

@@ -79,7 +79,8 @@ function nodeState(
   };
 }
 
-function isUnlisted(node: string, { service }: Observation): boolean {
+/** Whether other members respond, and none of them lists a node as a voter. */
+export function isUnlisted(node: string, { service }: Observation): boolean {
   const lists = service.members.flatMap(({ node: other, answer }) =>
     other !== node && answer.kind === 'answered' && answer.voters.length > 0 ? [answer.voters] : [],
   );

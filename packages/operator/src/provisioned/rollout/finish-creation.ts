@@ -157,7 +157,9 @@ export async function describeCluster(
   const isUnobserved = instances.length > 0 && repair.out.length === seen.service.members.length;
   const first = (isUnobserved ? await adviseLostSecrets(session) : null) ?? (await adviseExpiry(session));
   if (first !== null) return { ...summary, repair: { out: repair.out, ...first } };
-  return repair.out.length === 0 && repair.cure === undefined ? summary : { ...summary, repair };
+  // The nodes that a resize is adding are never out, but its run depends on them.
+  const isSound = repair.out.length === 0 && repair.cure === undefined && description.resize === undefined;
+  return isSound ? summary : { ...summary, repair };
 }
 
 /** The warnings about a cluster's secrets. */

@@ -70,7 +70,7 @@ export interface DataProtection {
 
 /** The capability to create clusters, from images that have the systemd units and boot test that Moult requires. */
 export interface Provisioning {
-  /** How to find causes in the logs of a node's units. If omitted, the service's last error is quoted, but not classified. */
+  /** How to find causes in the logs of a node's units. If omitted, the service's first error is quoted, but not classified. */
   readonly diagnostics?: readonly UnitDiagnostics[];
   /** Sentences for every plan, about protections that the service's clusters lack. */
   readonly warnings?: readonly string[];

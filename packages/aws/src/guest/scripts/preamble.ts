@@ -38,7 +38,8 @@ export const quoteFailure: string = `read_current_start() { # unit
   invocation=$(systemctl show -p InvocationID "$1.service" | sed -n 's/^InvocationID=//p')
   # Old versions of systemd have no invocations, and only systemd itself logs about a program that cannot be executed.
   journalctl -q "_SYSTEMD_INVOCATION_ID=$invocation" -n 20000 -o cat --no-pager 2>/dev/null | grep -a . ||
-    journalctl -q -u "$1.service" -n 8 -o cat --no-pager 2>/dev/null
+    journalctl -q -u "$1.service" -n 300 -o cat --no-pager 2>/dev/null |
+    awk '/^Start(ed|ing) .*[.]$/ { count = 0; next } { lines[++count] = $0 } END { for (i = 1; i <= count; i++) print lines[i] }'
 }
 quote_failure() {
   tr -d '\\000' | grep -aEv '^[[:space:]]+(at |[.][.][.] )' | awk '

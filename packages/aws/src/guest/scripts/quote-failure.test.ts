@@ -8,8 +8,8 @@ const machine = `systemctl() { echo InvocationID=7; }
 journalctl() { case $2 in *ID=7) printf '%s\\n' "$LOG" ;; *) echo 'ERROR of an earlier start' ;; esac; }
 `;
 
-function quote(lines: readonly string[]): string {
-  const script = `${machine}${dropFrames}${quoteFailure}read_current_start kv | quote_failure`;
+function quote(lines: readonly string[], functions = machine): string {
+  const script = `${functions}${dropFrames}${quoteFailure}read_current_start kv | quote_failure`;
   const env = { PATH: process.env['PATH'], LOG: lines.join('\n') };
   return execFileSync('sh', ['-c', script], { env, encoding: 'utf8' }).trim();
 }
@@ -55,4 +55,10 @@ test.each<[string, readonly string[], string]>([
   ],
 ])('a crash report has %s', (_, lines, expected) => {
   expect(quote(lines)).toBe(expected);
+});
+
+test("without invocations, the current start follows systemd's last line about a start", () => {
+  const oldMachine = `systemctl() { :; }\njournalctl() { [ "$2" != -u ] || printf '%s\\n' "$LOG"; }\n`;
+  const log = ['ERROR earlier', 'Started Ledger.', 'ERROR the cause', 'INFO closing', 'ERROR its result'];
+  expect(quote(log, oldMachine)).toBe('ERROR the cause');
 });

@@ -9,7 +9,7 @@ import { guestOf, type NodeSite } from '../site.js';
 const afterResumeMs = 60_000;
 
 /**
- * The verdict on a service that is down after a crash, with its last log lines; null if it has not crashed. A failure is final only
+ * The verdict on a service that is down after a crash, with its first error; null if it has not crashed. A failure is final only
  * after the run has started the service or seen it run: before that, it may have lacked its data or configuration. The members of a
  * new cluster may restart until their peers exist.
  */

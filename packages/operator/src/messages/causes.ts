@@ -1,7 +1,27 @@
-import type { Verdict } from '@moult/rolling-upgrade/internal';
+import type { StepName, Verdict, Wait } from '@moult/rolling-upgrade/internal';
 
 /** A shorter text (characters) is repeated, because a reference to it would save nothing. */
 const minRepeatedLength = 40;
+
+/** The steps that wait only for a machine or a volume. */
+const machineSteps: ReadonlySet<StepName> = new Set<StepName>([
+  'attach-volume',
+  'complete-snapshot',
+  'detach-volume',
+  'launch',
+  'mount-volume',
+  'move-address',
+  'replace-root',
+  'snapshot-root',
+  'snapshot-volume',
+  'test-replacement',
+]);
+
+/** The verdicts that a step waits for. A member's problem, such as the one that a repair is about to cure, delays no machine. Pure. */
+export function listAwaited({ step, for: open }: Wait): readonly Verdict[] {
+  const own = open.filter((one) => !isMemberCause(one));
+  return machineSteps.has(step) && own.length > 0 ? own : open;
+}
 
 /** Puts the members' own problems before the gates that they fail, and names a problem that several members have only once. Pure. */
 export function orderCauses(verdicts: readonly Verdict[]): readonly Verdict[] {

@@ -31,7 +31,10 @@ export function planLines(plan: Plan, seen: Observation, names: PlanNames = {}):
 export function runPlanLines(plan: Plan, seen: Observation, names: PlanNames): readonly string[] {
   if (plan.resize !== undefined) return [...printedPlan(plan), ...describeAddresses(plan, seen, names)];
   const moves = plan.moves.map((move) => ({ ...move, because: renameRoles(move.because, names.roles) }));
-  return [...printedPlan({ ...plan, moves }), ...changeLines(plan, seen, names)];
+  return [
+    ...printedPlan({ ...plan, moves, skipped: renameSkipped(plan, names) }),
+    ...changeLines(plan, seen, names),
+  ];
 }
 
 /** Formats a plan without its ids, gates and routine reasons. Cautions, checks and calls are kept. Pure. */
@@ -48,11 +51,17 @@ export function shortPlanLines(plan: Plan, seen: Observation, names: PlanNames):
         : renameRoles(because, names.roles),
     };
   });
-  const lines = printedPlan({ ...plan, moves }).filter((line) => line !== `plan ${plan.hash.slice(0, 12)}`);
+  const lines = printedPlan({ ...plan, moves, skipped: renameSkipped(plan, names) }).filter(
+    (line) => line !== `plan ${plan.hash.slice(0, 12)}`,
+  );
   if (plan.resize !== undefined) return [...lines, ...describeAddresses(plan, seen, names)];
   // The first line names the image after its colon.
   const [target = '', ...rest] = lines;
   return [target.replace(/: image .*/, ''), ...rest];
+}
+
+function renameSkipped({ skipped }: Plan, { roles }: PlanNames): Plan['skipped'] {
+  return skipped.map((skip) => ({ ...skip, because: renameRoles(skip.because, roles) }));
 }
 
 /** The image that a node runs before its move. For a replaced root volume, the plan has it. Pure. */

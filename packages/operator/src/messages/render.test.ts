@@ -143,6 +143,18 @@ describe('the end of a run', () => {
     ]);
   });
 
+  test('an abort that ends at a halt names its cause', () => {
+    const facts = [
+      { kind: 'halted', halt },
+      { kind: 'aborted', because: 'lunch' },
+    ] as const;
+    const events = facts.map((fact): RunEvent => ({
+      kind: 'recorded',
+      entry: { seq: 1, id: '1', by: 'ada', at: 0, fact },
+    }));
+    expect(shownBy(events).at(-1)).toMatch(/aborted +at the halt: prove did not finish/);
+  });
+
   test('a refused call is quoted once, and a step of the whole cluster has no internal name', () => {
     const [subject, step] = ['cluster.opening', 'before-run'] as const;
     const evidence = [{ kind: 'no', on: 'service-call', says: log, evidence: {} }] as const;

@@ -13,7 +13,7 @@ export function renameRoles(text: string, roles: RoleNames): string {
     .replaceAll('so leadership moves', 'so its role moves')
     .replaceAll('healthy voter', 'healthy member')
     .replaceAll(/(?<=\b(?:a|no|lists \d+) )voter(?=s?(?![\w-]))/g, 'member')
-    .replaceAll(/, term \d+/g, '');
+    .replaceAll(/, term \d+(?: \(\+\d+\))?/g, '');
 }
 
 /**

@@ -8,7 +8,8 @@ import {
   type Wait,
   nodeOfSubject,
 } from '@moult/rolling-upgrade/internal';
-import { orderCauses } from './causes.js';
+import { listAwaited, orderCauses } from './causes.js';
+import { summariseHalt } from './describe-run-end.js';
 import { type Leadership, leadershipLine, leadershipOf } from './leadership.js';
 import { renameRoles, renameRolesInMessage, type RoleNames } from './role-names.js';
 
@@ -35,6 +36,8 @@ export interface Shown {
   /** The leadership last shown; null before the first observation. */
   readonly leadership: Leadership | null;
   readonly roles?: RoleNames;
+  /** The cause of this run's halt, which is not printed yet. */
+  readonly haltCause?: string;
 }
 
 /** The state before the first event. */
@@ -130,8 +133,15 @@ function recorded(shown: Shown, stamp: string, { at, fact }: { at: number; fact:
   }
   if (fact.kind === 'halted') {
     // The command's outcome follows, and begins with the cause.
-    return { lines: [line(stamp, fact.halt.subject, fact.halt.step, '✗ halted')], shown };
+    const haltCause = summariseHalt(fact.halt, shown.roles);
+    return {
+      lines: [line(stamp, fact.halt.subject, fact.halt.step, '✗ halted')],
+      shown: { ...shown, haltCause },
+    };
   }
+  // An abort that meets a halt ends the run there, so no outcome describes that halt.
+  if (fact.kind === 'aborted' && shown.haltCause !== undefined)
+    return { lines: [line(stamp, '', fact.kind, `at the halt: ${shown.haltCause}`)], shown };
   // Of the remaining journal entries, only operator requests such as a pause are printed, with their reason.
   return { lines: 'because' in fact ? [line(stamp, '', fact.kind, fact.because)] : [], shown };
 }
@@ -171,7 +181,8 @@ function isSkipped({ acted }: Shown, fact: StepFact): boolean {
 }
 
 /** Why a step waits, and how often its bake time has restarted. Pure. */
-function listWaitReasons({ for: open, restarts }: Wait): readonly string[] {
+function listWaitReasons(wait: Wait): readonly string[] {
+  const [open, { restarts }] = [listAwaited(wait), wait];
   const reasons = orderCauses(open).map(({ says }) => says);
   if (restarts === undefined) return reasons;
   const restarted = `the bake time has restarted ${restarts.count === 1 ? 'once' : `${String(restarts.count)} times`}`;

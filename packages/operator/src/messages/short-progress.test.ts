@@ -84,6 +84,7 @@ test.each([
   ],
   ['a member lists 2 voters, 3 expected', 'a member lists 2 members, 3 expected'],
   ['the service keeps failing: I am the leader, term 4', null],
+  ['3 of 3 are healthy voters, leader db-1, term 4 (+1)', '3 of 3 are healthy members, primary db-1'],
   ['voter, leader not healthy yet', null],
   ['it lost the leader lock', null],
 ])('only the engine’s own words are renamed in: %s', (text, expected) => {

@@ -5,7 +5,7 @@ import {
   type Verdict,
   type Wait,
 } from '@moult/rolling-upgrade/internal';
-import { isMemberCause, orderCauses } from './causes.js';
+import { isMemberCause, listAwaited, orderCauses } from './causes.js';
 import { renameRolesInMessage, type RoleNames } from './role-names.js';
 import { describeWait } from './run-lines.js';
 
@@ -80,7 +80,7 @@ export class WaitLines {
   }
 
   #takeNewFaults(wait: Wait): readonly string[] {
-    const faults = wait.for.filter(
+    const faults = listAwaited(wait).filter(
       (one) => isMemberCause(one) && !passingProblems.some((kind) => kind === one.evidence['problem']),
     );
     const keyOf = ({ says, evidence }: Verdict): string =>

@@ -35,7 +35,7 @@ export class AdvisedCluster {
   }
 
   /** Runs `moult` in a shell, as if the line were pasted, and expects the exit code. */
-  async paste(line: string, expected = 0): Promise<string> {
+  async paste(line: string, expected: number | 'any' = 0): Promise<string> {
     // The words are passed again, because they select the policy that the command is compared with.
     const { code, said } = await this.team.run(
       'sh',
@@ -46,7 +46,7 @@ export class AdvisedCluster {
       ...line.split(' '),
     );
     process.stdout.write(`${new Date().toISOString()} moult ${line}\n${said}\n`);
-    expect(code, said).toBe(expected);
+    if (expected !== 'any') expect(code, said).toBe(expected);
     return said;
   }
 

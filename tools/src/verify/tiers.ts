@@ -90,6 +90,7 @@ export const soakParts: Parts = {
     'e2e/src/own-cluster/data-from.',
     'e2e/src/own-cluster/diagnosis.',
     'e2e/src/own-cluster/dropped-database.',
+    'e2e/src/own-cluster/lost-members.',
     'e2e/src/own-cluster/point-in-time.',
     'e2e/src/own-cluster/repair.',
     'e2e/src/own-cluster/restore.',

@@ -95,4 +95,10 @@ export { describeProblems, listProblems } from './model/list-problems.js';
 export type { MemberProblem, ProblemKind, Remedy } from './model/problem.js';
 export type { VolumeStall } from './model/mounted-volume.js';
 export { selectBlockingNodes } from './decide/failed-members.js';
-export { describeFailures, FailureWatch, listFailures, type MemberFailure } from './model/failures.js';
+export {
+  confirmFailureMs,
+  describeFailures,
+  FailureWatch,
+  listFailures,
+  type MemberFailure,
+} from './model/failures.js';

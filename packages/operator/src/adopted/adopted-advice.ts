@@ -25,7 +25,8 @@ function findRepair(
     return unreachable && { out: [...new Set([...phase.left, ...out])], unreachable, problems: [] };
   }
   const out = seen.service.members.flatMap((member) => (listProblems(member).length > 0 ? member.node : []));
-  if (out[0] === undefined) return undefined;
+  // A halted run may be resumed once its members are healthy again.
+  if (out[0] === undefined) return phase.kind === 'halted' ? { out, problems: [] } : undefined;
   return {
     out,
     problems: [
@@ -38,14 +39,12 @@ function findRepair(
 /** The journal shows which nodes have the new root volume, because two images may have the same service version. */
 function findDifferences(hints: CommandHints, { plan, phase, subjects }: Progress): Differences | undefined {
   if (plan === null || phase.kind !== 'finished' || phase.outcome !== 'aborted') return undefined;
-  const changed = plan.moves.filter(
-    ({ node }) => subjects[node]?.stage === 'proven' && subjects[node].root?.course !== 'back',
-  );
-  if (changed.length === 0 || changed.length === plan.moves.length) return undefined;
+  const remaining = plan.moves
+    .map(({ node }) => node)
+    .filter((node) => subjects[node]?.stage !== 'proven' || subjects[node].root?.course === 'back');
+  if (remaining.length === 0 || remaining.length === plan.nodes.length) return undefined;
   return {
-    problems: [
-      `The nodes differ: the aborted run has changed only ${changed.map(({ node }) => node).join(', ')}.`,
-    ],
+    problems: [`The nodes differ: the aborted run has not changed ${remaining.join(', ')}.`],
     next:
       plan.intent === 'rollback'
         ? hints.other('rollback')

@@ -1,5 +1,5 @@
 import { dataPath, runAsRoot, volumeUseCommand } from '@moult/aws/internal';
-import { FailureWatch, listFailures } from '@moult/rolling-upgrade/internal';
+import { FailureWatch, listFailures, type Observation } from '@moult/rolling-upgrade/internal';
 import { type BackupSupport, requireCapability, type RestoreContext } from '@moult/service';
 import { describeCauses, refuseFailedMembers } from '../rollout/diagnosis/remedies.js';
 import { readRevokedLogins } from '../provisioned/logins/login-journal.js';
@@ -35,6 +35,7 @@ export class RestoreStages {
   readonly #data: ArchiveData | OnlineData | RestoreData;
   readonly #support: BackupSupport;
   readonly #logins: RestoredLogins | null;
+  readonly #failureWatch = new FailureWatch();
   #isStarted = false;
 
   constructor(nodes: RestoreNodes, job: RestoreJob) {
@@ -100,11 +101,15 @@ export class RestoreStages {
   async finish(): Promise<void> {
     const nodes = this.#nodes;
     const { description } = nodes.target;
+    const release = { cluster: description.cluster, nodes: nodesOf(description) };
     // A resumed restore may have launched an instance, whose member is stopped.
     if (!this.#isStarted) await this.#startMembers();
     await this.#releaseLocks();
     await nodes.retry('the members to form the cluster', () =>
-      this.#support.repairLogins(this.#buildContext()),
+      this.#support.repairLogins(this.#buildContext()).catch(async (error: unknown) => {
+        this.#refuseFailures(await observeUntilHealthy(nodes.cluster.ports, release, 1));
+        throw error;
+      }),
     );
     // A leader that the others clone may commit no change until the first of them has finished.
     const loader = chooseLoader(this.#support, this.#job.manifest);
@@ -115,9 +120,7 @@ export class RestoreStages {
     await nodes.perform('the original settings', (call) =>
       undoRunSettings(nodes.cluster.ports.driver, this.#job.manifest, call),
     );
-    const watch = new FailureWatch();
     this.cautions = await nodes.retry('every member to be healthy', async () => {
-      const release = { cluster: description.cluster, nodes: nodesOf(description) };
       const seen = await observeUntilHealthy(nodes.cluster.ports, release);
       const { service } = seen;
       const unhealthy = nodes.cluster.reach.nodes.filter(
@@ -127,9 +130,7 @@ export class RestoreStages {
           ),
       );
       if (unhealthy.length === 0) return service.cautions ?? [];
-      // The restore replaces a lost instance itself, and a member that is copying the data may still count as stale.
-      const failures = listFailures(seen).filter(({ kind }) => !/^instance-|^stale-data$/.test(kind));
-      refuseFailedMembers(watch.confirm(seen.at, failures), nodes.leased.session.hints);
+      this.#refuseFailures(seen);
       const causes = new Set([
         ...service.unsafe.map(({ because }) => because),
         ...describeCauses({ service }),
@@ -141,6 +142,12 @@ export class RestoreStages {
       this.#logins?.settleGrants(this.#buildContext()),
     );
     await this.#sayDisabled();
+  }
+
+  /** The restore replaces a lost instance itself, and a member that is copying the data may still count as stale. */
+  #refuseFailures(seen: Observation): void {
+    const failures = listFailures(seen).filter(({ kind }) => !/^instance-|^stale-data$/.test(kind));
+    refuseFailedMembers(this.#failureWatch.confirm(seen.at, failures), this.#nodes.leased.session.hints);
   }
 
   #readRevokedLogins(): Promise<readonly string[]> {

@@ -12,6 +12,7 @@ test.each([
   'leaderless rotation halted at mount-volume 2, kv-2 stopped',
   'leader growth killed at start-service 2, kv-4 lost with the majority',
   'leader growth halted at add-member 2, kv-5 unreachable',
+  'leader rollback running at start-service 1, kv-1 crash-looping',
   'leader rebuild halted at move-address 1, kv-3 crash-looping',
   'leader shrinking halted at retire-old 1, kv-4 crash-looping',
   'leader shrinking halted at remove-member 1, kv-4 terminated',
@@ -52,12 +53,18 @@ test('after an aborted rollback, the advice does not apply the definition again'
   expect(await readVersions(operator)).toEqual(['1', '1', '1']);
 });
 
-test('a rollback whose image fails offers no rollback, and the advice returns to the newer image', async () => {
+test('a rollback whose image fails offers no rollback, and is undone only after a second machine', async () => {
   const operator = await createUpgradedCluster();
   operator.scenario.world.cloud.crashingImages.add('ami-1');
   const halt = await operator.run('rollback');
   expect(halt.said).not.toMatch(/moult rollback|^ +rollback:/m);
-  expect(await followAdvice(operator, halt.next ?? '')).toEqual(['abort: 3', 'apply: 0', 'status: 0']);
+  expect(await followAdvice(operator, halt.next ?? '')).toEqual([
+    'abort: 3',
+    'replace kv-2: 3',
+    'abort: 3',
+    'apply: 0',
+    'status: 0',
+  ]);
   expect(await readVersions(operator)).toEqual(['2', '2', '2']);
 });
 

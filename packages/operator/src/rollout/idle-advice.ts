@@ -23,7 +23,7 @@ export function adviseRepair(
   const lines = repair?.problems ?? [];
   if (situation.kind === 'no-machines') return { lines, next: context.hints.by(context.release, 'create') };
   if (repair?.trial !== undefined && wasTried(last, repair.trial))
-    return adviseAfterTrial(context, repair.trial);
+    return adviseAfterTrial(context, repair.trial, repair);
   if (situation.kind === 'aborted-incomplete' && !precedesRecovery(situation, repair)) {
     const left = situation.left.filter((node) => repair?.out.includes(node) ?? true);
     const abort = adviseAfterAbort({ ...situation, left }, context, findUndecidedNodes(last, repair));
@@ -40,7 +40,8 @@ function wasTried({ plan, subjects }: LastRun, node: string): boolean {
   return wasFailing && subject?.stage === 'out' && subject.steps['start-service'] !== undefined;
 }
 
-function adviseAfterTrial({ hints }: RecoveryContext, node: string): Outcome {
+function adviseAfterTrial({ hints }: RecoveryContext, node: string, { afterTrial }: RepairAdvice): Outcome {
+  if (afterTrial !== undefined) return { lines: afterTrial.problems, next: afterTrial.next };
   const rebuild = hints.other('replace', `${node} --rebuild`);
   return {
     lines: [

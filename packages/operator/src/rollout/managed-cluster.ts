@@ -87,6 +87,8 @@ export interface RepairAdvice {
   readonly stoppedInstances?: readonly string[];
   /** The node whose service keeps failing, if the next repair tries a new machine for it. */
   readonly trial?: string;
+  /** The advice if that node fails on a new machine too. Absent if the operator must then decide about its data. */
+  readonly afterTrial?: Differences;
   readonly problems: readonly string[];
   /** The command for the next repair. Absent if the operator must wait or decide. */
   readonly next?: NextStep;

@@ -15,6 +15,8 @@ export class SimulatedTerraform {
   stack: ClusterDescription;
   /** Whether the stack has DNS records from its next apply on. */
   hasDns = false;
+  /** Called when Terraform has planned. */
+  onPlan: () => void = () => undefined;
   readonly #scenario: Scenario;
   readonly #account: SimulatedAccount;
   #userData = '#!/bin/sh\n';
@@ -53,6 +55,7 @@ export class SimulatedTerraform {
     // Terraform takes long enough for EC2's listings to catch up.
     const { time, profile } = this.#scenario.world;
     time.pass(2 * (profile.staleMs + profile.stopMs));
+    this.onPlan();
     const isSame =
       release === this.stack.release && imageId === this.stack.imageId && userData === this.#userData;
     return isSame

@@ -1,6 +1,6 @@
 import { hasPassed, subjectOf } from '../journal/progress.js';
 import type { Verdict } from '../journal/verdict.js';
-import { findFailure, listUnfitMembers, type MemberFailure } from '../model/failures.js';
+import { findFailure, findServiceFailure, listUnfitMembers, type MemberFailure } from '../model/failures.js';
 import type { GateName } from '../model/gate-name.js';
 import { answerOf, isHealthyVoter } from '../model/health.js';
 import { quorumOf } from '../model/quorum.js';
@@ -8,6 +8,7 @@ import type { StepName, Subject } from '../model/step-name.js';
 import { isUnlisted } from '../plan/situation.js';
 import { hasLeader, isDescribed } from '../plan/traits.js';
 import { findOpenConversion, halfConverted } from './data-site.js';
+import { afterResumeMs } from './gates/service-crash.js';
 import { isListed } from './membership.js';
 import { excused, expectedMembers, moveOf, replacementOf, type Situation, unfinished } from './site.js';
 
@@ -27,18 +28,24 @@ export function listFailedMembers(situation: Situation): readonly MemberFailure[
   const { plan, progress, observation } = situation;
   const unfit = listUnfitMembers(observation, expectedMembers(situation));
   if (unfit.length > 0) return unfit;
+  // A member that an operator has just repaired may still report its old problem.
+  const isJustCured = observation.at - (progress.curedAt ?? -Infinity) < afterResumeMs;
   const failures = expectedMembers(situation).flatMap((node) => {
     if (isHealthyVoter(observation, node, plan.settings.freshMs) || awaitsStart(situation, node)) return [];
-    const move = moveOf(plan, node);
-    const isMoved = subjectOf(progress, node).stage !== 'before';
-    const failure = findFailure(
-      observation,
-      node,
-      (isMoved ? replacementOf(progress, node) : null) ?? move.from,
-    );
-    return failure === null || isCuredByRun(situation, failure) ? [] : failure;
+    const failure = findNodeFailure(situation, node);
+    if (failure === null || isCuredByRun(situation, failure)) return [];
+    return isJustCured && !failure.kind.startsWith('instance-') ? [] : failure;
   });
   return plan.forms === 'yes' ? omitEarlyCrashes(situation, failures) : failures;
+}
+
+function findNodeFailure({ plan, progress, observation }: Situation, node: string): MemberFailure | null {
+  const { stage } = subjectOf(progress, node);
+  const instance = (stage === 'before' ? null : replacementOf(progress, node)) ?? moveOf(plan, node).from;
+  const isAdoptedPeer = plan.strategy === 'replace-root-volume' && stage !== 'out';
+  return (
+    findFailure(observation, node, instance) ?? (isAdoptedPeer ? findServiceFailure(observation, node) : null)
+  );
 }
 
 /** The run launches a terminated replacement again. While a rebuilt member copies the data, its peers may still report its old state. */
@@ -87,6 +94,7 @@ const memberGates: ReadonlySet<string> = new Set<GateName>([
 const quorumSteps: ReadonlySet<StepName> = new Set<StepName>([
   'add-member',
   'after-run',
+  'after-start',
   'before-run',
   'finish-resize',
   'hand-over',
@@ -131,7 +139,8 @@ function hasQuorumLeft(situation: Situation, failures: readonly MemberFailure[],
   const voters = expectedMembers(situation).filter((node) => !isUnlisted(node, situation.observation));
   const left = voters.filter(
     (name) =>
-      (step === 'prove' || !awaitsStart(situation, name)) && !failures.some(({ node }) => node === name),
+      (step === 'prove' || step === 'after-start' || !awaitsStart(situation, name)) &&
+      !failures.some(({ node }) => node === name),
   );
   return left.length >= quorumOf(voters.length);
 }
@@ -139,7 +148,7 @@ function hasQuorumLeft(situation: Situation, failures: readonly MemberFailure[],
 /** Before its move, a failed member is simply replaced, unless the marker has to be written or read through it. */
 function needsOwnMember({ plan, progress }: Run, { subject, step, open }: Waiting): boolean {
   if (subjectOf(progress, subject).stage !== 'before')
-    return step === 'promote-member' || open.some(({ on }) => memberGates.has(on));
+    return step === 'promote-member' || step === 'after-start' || open.some(({ on }) => memberGates.has(on));
   const usesMarker = !hasLeader(plan.service) || isDescribed(plan.service);
   return step === 'save-snapshot' && usesMarker && moveOf(plan, subject).place !== 'unhealthy';
 }
@@ -155,6 +164,9 @@ export function selectBlockingNodes(
   const isToBeReplaced = (node: string): boolean =>
     subjectOf(run.progress, node).stage === 'before' &&
     unfinished(run).some((move) => move.node === node && ['absent', 'unhealthy'].includes(move.place));
+  // Its peers may report it as stale until its copy is complete.
+  const isBeingRebuilt = (node: string): boolean =>
+    moveOf(run.plan, node).rebuild === true && subjectOf(run.progress, node).stage === 'out';
   const withoutInstance = unfinished(run).flatMap(({ node }) =>
     stopped.includes(replacementOf(run.progress, node) ?? '') ? node : [],
   );
@@ -163,6 +175,7 @@ export function selectBlockingNodes(
       members.includes(node) &&
       !awaitsStart(run, node) &&
       !isToBeReplaced(node) &&
+      !isBeingRebuilt(node) &&
       run.plan.excused?.includes(node) !== true,
   );
   return [...new Set([...withoutInstance, ...waitedFor])];

@@ -1,24 +1,31 @@
 import { type Progress, subjectOf } from '../journal/progress.js';
+import type { Observation } from '../model/observation.js';
 import type { Move, Plan } from '../plan/plan.js';
 import { hasLeader } from '../plan/traits.js';
 import { isBaking, launchesAhead } from './launch-ahead.js';
 import { nodesInHand } from './site.js';
 
-/** The nodes whose instances an observation queries: those in progress, with two exceptions. */
-export function listQueriedNodes(progress: Progress): ReadonlySet<string> {
+/** The nodes whose instances an observation queries: those in progress, with three exceptions. */
+export function listQueriedNodes(progress: Progress, last?: Observation): ReadonlySet<string> {
   const { plan, phase } = progress;
   const begun = nodesInHand(progress);
+  // Only its instance shows whether the service of a silent adopted member has failed.
+  if (plan?.strategy === 'replace-root-volume') return begun.union(new Set(listSilentNodes(last)));
   if (plan === null || plan.forms === 'yes' || phase.kind !== 'running') return begun;
   if (isAboutToStop(plan, progress)) return new Set(plan.nodes.map(({ name }) => name));
   return begun.difference(new Set(listBootingAhead(plan, progress)));
 }
 
+function listSilentNodes(seen: Observation | undefined): readonly string[] {
+  return seen?.service.members.flatMap(({ node, answer }) => (answer.kind === 'silent' ? node : [])) ?? [];
+}
+
 /**
  * Safety rule: before a member stops, every instance is asked whether its volume has stalled, because its member may still answer from
- * memory. Adopted clusters report no stalls, and those without a leader can be too large for it.
+ * memory. A cluster without a leader can be too large for it.
  */
-function isAboutToStop({ moves, service, strategy }: Plan, progress: Progress): boolean {
-  if (!hasLeader(service) || strategy === 'replace-root-volume') return false;
+function isAboutToStop({ moves, service }: Plan, progress: Progress): boolean {
+  if (!hasLeader(service)) return false;
   return moves.some(({ node }) => {
     const { stage, steps } = subjectOf(progress, node);
     return stage === 'before' && steps['save-snapshot'] !== undefined;

@@ -1,4 +1,5 @@
 import type { Entry, Fact } from './fact.js';
+import { type Halt, isMemberFailure } from './halt.js';
 import { IllegalFact } from './illegal-fact.js';
 import type { Phase, Progress, SubjectProgress } from './progress.js';
 
@@ -19,7 +20,7 @@ export function nextPhase(progress: Progress, fact: PhaseFact, entry: Entry): Pr
   if (!legal[fact.kind].includes(from.kind)) throw new IllegalFact(entry, `the run is ${from.kind}`);
   const restarted =
     fact.kind === 'resumed' ? { subjects: forgiven(progress.subjects), resumedAt: entry.at } : {};
-  const fixed = fact.kind === 'resumed' && from.kind === 'halted' ? { fixedAt: entry.at } : {};
+  const fixed = fact.kind === 'resumed' && from.kind === 'halted' ? recordFix(from.halt, entry) : {};
   const aborted = fact.kind === 'aborted' ? { aborts: (progress.aborts ?? 0) + 1 } : {};
   return {
     ...progress,
@@ -29,6 +30,10 @@ export function nextPhase(progress: Progress, fact: PhaseFact, entry: Entry): Pr
     phase: phaseAfter(from, fact, entry),
     attachedAt: entry.at,
   };
+}
+
+function recordFix(halt: Halt, { at }: Entry): Pick<Progress, 'curedAt' | 'fixedAt'> {
+  return isMemberFailure(halt) ? { fixedAt: at, curedAt: at } : { fixedAt: at };
 }
 
 /** Resets the attempt limits, because an operator who resumes has fixed the cause. */

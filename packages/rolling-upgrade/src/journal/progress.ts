@@ -72,6 +72,8 @@ export interface Progress {
   readonly resumedAt?: number;
   /** When an operator last resumed the run from a halt, having fixed its cause. Omitted if that never happened. */
   readonly fixedAt?: number;
+  /** When an operator last resumed the run from a halt at a failed member. Omitted if that never happened. */
+  readonly curedAt?: number;
   /** How often the run was aborted. Omitted if it never was. */
   readonly aborts?: number;
   /** The deadlines that an operator has raised above the plan's. */

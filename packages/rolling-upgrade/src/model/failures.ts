@@ -1,4 +1,4 @@
-import { byNode, groupByNode } from './index-of.js';
+import { byInstance, byNode, groupByNode } from './index-of.js';
 import { describeProblems, listProblems } from './list-problems.js';
 import type { Observation } from './observation.js';
 import type { MemberProblem, ProblemKind } from './problem.js';
@@ -67,16 +67,25 @@ export function listUnfitMembers(
   return unfit.map(({ node, kind, message }) => ({ node, kind, because: `${node}: ${message}` }));
 }
 
+/** The failure that a node's instance reports of its service, for clusters whose units are not inspected. Pure. */
+export function findServiceFailure({ cloud, guests }: Observation, node: string): MemberFailure | null {
+  const [instance] = groupByNode(cloud.instances).get(node) ?? [];
+  const guest = byInstance(guests).get(instance?.id ?? '')?.answer;
+  if (guest?.kind !== 'answered') return null;
+  if (guest.crash?.kind === 'failed')
+    return { node, kind: 'crashing', because: `${node}: the service keeps failing: ${guest.crash.log}` };
+  return guest.service === 'stopped'
+    ? { node, kind: 'stopped', because: `${node}: the service is not running` }
+    : null;
+}
+
 /** The failures of all observed members. Pure. */
 export function listFailures(seen: Pick<Observation, 'cloud' | 'service'>): readonly MemberFailure[] {
   return seen.service.members.flatMap(({ node }) => findFailure(seen, node) ?? []);
 }
 
-/**
- * How long (ms) a failure must be observed before it ends a wait. That outlasts a restart by hand, and the 15 s for which a run reuses its
- * inspection of a member.
- */
-const confirmMs = 20_000;
+/** How long (ms) a failure must be observed before it ends a wait. That outlasts a restart by hand, and no inspection is reused for longer. */
+export const confirmFailureMs = 20_000;
 
 /** The same for answers that do not fit. All members of a new cluster may lack a value until they have found each other. */
 const confirmUnfitMs = 60_000;
@@ -92,7 +101,7 @@ export class FailureWatch {
     return failures.filter(
       ({ node, kind }) =>
         kind === 'instance-terminated' ||
-        at - (since.get(node) ?? at) >= (kind === 'unfit-answer' ? confirmUnfitMs : confirmMs),
+        at - (since.get(node) ?? at) >= (kind === 'unfit-answer' ? confirmUnfitMs : confirmFailureMs),
     );
   }
 }

@@ -118,7 +118,7 @@ class Run {
         if (progress.memberMs !== undefined) this.#ports.setMemberMs?.(progress.memberMs);
         const { nodes, members, focus } = chooseScope(progress, observation);
         const scope = { nodes, members, focus, ...rootsInProgress(progress) };
-        observation = await gather(this.#ports, this.#plan(), listQueriedNodes(progress), scope);
+        observation = await gather(this.#ports, this.#plan(), listQueriedNodes(progress, observation), scope);
         this.#observingMs = this.#ports.clock.now() - observation.at;
         yield buildObservationEvent({ plan: this.#plan(), progress, observation });
         end = yield* this.#decideOn(observation);

@@ -60,7 +60,7 @@ async function runWithProblem(kind: ProblemKind, { cureMs = Infinity, hasProgres
     hands,
     whenStarted('prove', () => (failedAt = time.now)),
   );
-  return { end, tookMs: time.now - failedAt };
+  return { scenario, hands, end, tookMs: time.now - failedAt };
 }
 
 test.each(['bad-setting', 'crashing', 'damaged-data', 'stale-data', 'stopped', 'wrong-version'] as const)(
@@ -160,4 +160,22 @@ test('an instance that has got the volume since the plan is no spare', async () 
   time.pass(5_000);
   await scenario.runOnce(plan);
   expect(cloud.machines.get('i-003')?.state).toBe('running');
+});
+
+test.each([
+  ['is stopped', { service: 'stopped' }, 'kv-3: the service is not running'],
+  ['keeps crashing', { isCrashing: true }, 'kv-3: the service keeps failing: no configuration file'],
+])('a run on an adopted cluster halts at a peer whose service %s', async (_, fault, because) => {
+  const scenario = new Scenario({ seed: 1, nodes: 3, strategy: 'replace-root-volume' });
+  const strike = () => Object.assign(scenario.world.cloud.machines.get('i-003') ?? {}, fault);
+  const plan = await scenario.mustPlan('upgrade', '2');
+  expect(await scenario.runOnce(plan, scenario.hands(), whenStarted('prove', strike))).toMatchObject({
+    halt: { because },
+  });
+});
+
+test('a resumed run gives a repaired member a minute to recover', async () => {
+  const { scenario, hands } = await runWithProblem('crashing', { cureMs: 70_000 });
+  await scenario.ask('resume', 'repaired');
+  expect(await scenario.runOnce(null, hands)).toMatchObject({ outcome: 'done' });
 });

@@ -17,7 +17,12 @@ export const waitInvariants: readonly DataInvariant[] = [
       failures('a missing listing is no evidence', 'states.length > 0 &&', '', 'a missing listing'),
       failures('a stall excuses a crash', "kind === 'volume-stalled' ||", '', 'a missing listing'),
       failures('only some problems last', 'lastingKinds.has(kind)', 'true', 'a run outwaits'),
-      failures('a failure is confirmed', '>= confirmMs', '>= 0', 'a run outwaits'),
+      failures(
+        'a failure is confirmed',
+        'confirmFailureMs = 20_000',
+        'confirmFailureMs = 0',
+        'a run outwaits',
+      ),
       inEngine('perform/monitor')('progress is no failure', '!advancing.has(node)', 'true', 'a run outwaits'),
       inEngine('decide/failed-members')(
         'a call needs the quorum',
@@ -25,6 +30,10 @@ export const waitInvariants: readonly DataInvariant[] = [
         'false &&',
         'needs the quorum',
       ),
+      target(
+        `${operator}/rollout/diagnosis/member-inspector.ts`,
+        `${operator}/rollout/diagnosis/member-inspector`,
+      )('a finding expires', 'at < inspection.expiresAt', 'true', 'a finding expires'),
     ],
     callSites: [
       inEngine('decide/decide-step')(
@@ -48,7 +57,7 @@ export const waitInvariants: readonly DataInvariant[] = [
       ),
       inOperator('backup/restore-stages')(
         'a restore asks',
-        'watch.confirm(seen.at, failures)',
+        'this.#failureWatch.confirm(seen.at, failures)',
         '[]',
         'the net holds',
       ),
@@ -68,6 +77,12 @@ export const waitInvariants: readonly DataInvariant[] = [
         "record.direction === 'back'",
         'false',
         'after an aborted rollback',
+      ),
+      inOperator('provisioned/rollout/node-advice')(
+        'one crash undoes no rollback',
+        'directions.isBack',
+        'false',
+        'the net holds',
       ),
       inOperator('provisioned/rollout/member-advice')(
         'a dropped member keeps its data',

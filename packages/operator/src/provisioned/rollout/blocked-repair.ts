@@ -38,7 +38,11 @@ function findRestoreToFinish(
   summary: ClusterSummary | null,
 ): Operation | undefined {
   const kinds = summary?.nodes.flatMap(({ problems = [] }) => problems.map(({ kind }) => kind)) ?? [];
-  if (kinds.some((kind) => ['bad-setting', 'crashing', 'damaged-data', 'machine-fault'].includes(kind)))
+  if (
+    kinds.some((kind) =>
+      ['bad-setting', 'crashing', 'damaged-data', 'machine-fault', 'wrong-version'].includes(kind),
+    )
+  )
     return undefined;
   return all.find((one) => one.kind === 'restore' && one.entry.stage === 'finish');
 }

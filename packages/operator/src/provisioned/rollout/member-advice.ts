@@ -19,7 +19,11 @@ export async function adviseOnMembers(
   const { failed, unlisted = [] } = diagnose({ nodes: nodesOf(stack), settings: defaultSettings }, seen);
   const silentInstances = listSilentInstances(seen);
   const stoppedInstances = seen.cloud.instances.flatMap(({ id, state }) => (state === 'stopped' ? id : []));
-  const usual = repairAdvice(session, await addInitialSize(session, omitNewNodes(stack)), seen);
+  const usual = repairAdvice(
+    session,
+    await addInitialSize(session, omitRemovedNodes(omitNewNodes(stack), unlisted)),
+    seen,
+  );
   const last = stack.nodes.at(-1)?.name ?? '';
   const isOnlyVoteMissing =
     usual.out.join() === last && unlisted.includes(last) && usual.unreachable === undefined;
@@ -31,6 +35,12 @@ export async function adviseOnMembers(
     ...(failed && { failed }),
     ...(silentInstances.length > 0 && { silentInstances }),
   };
+}
+
+/** The stack without the nodes that an unfinished resize has removed. */
+function omitRemovedNodes(stack: ClusterDescription, unlisted: readonly string[]): ClusterDescription {
+  const kept = stack.resize?.to ?? Infinity;
+  return { ...stack, nodes: stack.nodes.filter(({ name }, at) => at < kept || !unlisted.includes(name)) };
 }
 
 function isHealthy({ service }: Observation, name: string): boolean {

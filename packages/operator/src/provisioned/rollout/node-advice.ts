@@ -25,6 +25,8 @@ interface Placed {
 
 /** The commands that bring all nodes to the release and image that Terraform has applied, and to the other one. */
 interface Directions {
+  /** Whether Terraform was last applied for a rollback. */
+  readonly isBack: boolean;
   readonly isApplied: (instance: Placed) => boolean;
   readonly toApplied: NextStep;
   readonly toOther: NextStep;
@@ -100,26 +102,32 @@ function describeDifferences(placed: readonly Placed[], directions: Directions):
   };
 }
 
-/** A new machine would have the same image. So if the only member on the applied image fails, the nodes return to the other one. */
+/**
+ * A new machine would have the same image. So if the only member on the applied image fails, the nodes return to the other one. Safety rule:
+ * a rollback is undone only if its image cannot read the data, or fails on a second machine, because the newer release may be bad.
+ */
 function blameImage(
   repair: RepairAdvice,
   { service }: Observation,
   placed: readonly Placed[],
-  { isApplied, toOther }: Directions,
+  directions: Directions,
 ): RepairAdvice {
   const serving = placed.filter(({ isSpare }) => !isSpare);
-  const failing = serving.find(({ node }) => repair.out.length === 1 && node === repair.out[0]);
-  if (failing === undefined || !isApplied(failing) || repair.cure === 'in-place') return repair;
-  const member = service.members.find(({ node }) => node === failing.node);
-  const isImageFault =
-    member !== undefined &&
-    listProblems(member).some(({ kind }) =>
-      ['bad-setting', 'crashing', 'unknown', 'wrong-version'].includes(kind),
-    );
-  if (!isImageFault || serving.some((one) => one !== failing && one.image === failing.image)) return repair;
-  const { trial: _, ...rest } = repair;
-  const problem = `${failing.node} fails on ${failing.image}, which no healthy member runs.`;
-  return { ...rest, problems: [problem], next: toOther, cure: 'new-instance', comesFirst: true };
+  const failing = serving.find(({ node }) => repair.out.join() === node);
+  if (failing === undefined || !directions.isApplied(failing) || repair.cure === 'in-place') return repair;
+  if (serving.some((one) => one !== failing && one.image === failing.image)) return repair;
+  const kinds = service.members
+    .filter(({ node }) => node === failing.node)
+    .flatMap((one) => listProblems(one).map(({ kind }) => kind));
+  const problems = [`${failing.node} fails on ${failing.image}, which no healthy member runs.`];
+  const { trial, ...findings } = repair;
+  const otherImage = { problems, next: directions.toOther };
+  const blaming = directions.isBack
+    ? ['wrong-version']
+    : ['bad-setting', 'crashing', 'unknown', 'wrong-version'];
+  if (kinds.some((kind) => blaming.includes(kind)))
+    return { ...findings, ...otherImage, cure: 'new-instance', comesFirst: true };
+  return trial === undefined ? repair : { ...repair, afterTrial: otherImage };
 }
 
 /** The stack is read again, because that of a repair has the release of the repaired nodes. */
@@ -139,6 +147,7 @@ async function readDirections(
   const newer = isBack ? other : applied;
   const [upgrade, rollback] = [session.hints.by(newer, 'upgrade'), session.hints.by(newer, 'rollback')];
   return {
+    isBack,
     isApplied: ({ release, image }) => release === applied && image === imageId,
     toApplied: isBack ? rollback : upgrade,
     toOther: isBack ? upgrade : rollback,

@@ -7,6 +7,7 @@ import type {
   Deployment,
   Described,
   ManagedCluster,
+  RepairAdvice,
   RolloutRequest,
   Target,
   AdmittedCluster,
@@ -194,12 +195,20 @@ async function describeCluster(
 ): ReturnType<ProvisionedCluster['describe']> {
   const summary = stack === null ? null : await sayCluster(session, stack);
   if (summary === null) await sayCredentialsEnd(session);
-  const { cure } = summary?.repair ?? {};
   // The advice of a stopped run needs the members' own, and puts an abort before it if necessary.
   const blocked =
-    isOngoing(situation) && cure !== undefined ? null : await adviseWhileBlocked(session, summary);
+    isOngoing(situation) && hasFindings(summary?.repair) ? null : await adviseWhileBlocked(session, summary);
   if (blocked !== null) return { cluster: summary && { ...summary, repair: blocked }, repair: blocked };
   return summary === null ? { cluster: null } : liftAdvice(summary);
+}
+
+function hasFindings({
+  cure,
+  failed,
+  silentInstances,
+  stoppedInstances,
+}: Partial<RepairAdvice> = {}): boolean {
+  return [cure, failed, silentInstances, stoppedInstances].some((one) => one !== undefined);
 }
 
 function liftAdvice(cluster: ClusterSummary): Described & { readonly cluster: ClusterSummary } {

@@ -110,6 +110,16 @@ test('a run learns the cause in the background, and forgets it once the member i
   expect(addKnownProblems(seen)).toEqual(seen);
 });
 
+test('a finding expires, so that one slow inspection cannot confirm a failure', async () => {
+  let now = 0;
+  const { addKnownProblems } = createInspector({}, () => now);
+  addKnownProblems(seen);
+  now = 15_000;
+  await expect.poll(() => readProblem(addKnownProblems(seen))?.kind).toBe('damaged-data');
+  now = 35_000;
+  expect(addKnownProblems(seen)).toEqual(seen);
+});
+
 test('an observation outside a run waits for the inspection', async () => {
   const scenario = new Scenario({ seed: 1, nodes: 3 });
   const driver = { look: () => Promise.resolve(seen) };

@@ -1,14 +1,24 @@
-import type { MemberProblem, ObservedMember, ObservedService } from '@moult/rolling-upgrade/internal';
+import {
+  confirmFailureMs,
+  type MemberProblem,
+  type ObservedMember,
+  type ObservedService,
+} from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection, ServiceDefinition, UnitDiagnostics } from '@moult/service';
 import { addSystemErrors, classifyEvidence, findUnfinishedStart } from './classify-evidence.js';
 import { readUnitEvidence } from './unit-evidence.js';
 
-/** A run inspects a member once it has been unhealthy for this long (ms), and then at this interval. Most replacements end sooner. */
-const intervalMs = 15_000;
+/** A run inspects a member once it has been unhealthy for this long (ms). Most replacements end sooner. */
+const delayMs = 15_000;
+
+/** The time (ms) from the start of one inspection to that of the next. */
+const intervalMs = 10_000;
 
 /** The last inspection of a member that has been unhealthy since. */
 interface Inspection {
   dueAt: number;
+  /** Safety rule: findings expire, so that no single inspection can confirm a failure. */
+  expiresAt: number;
   problems: readonly MemberProblem[];
 }
 
@@ -42,23 +52,25 @@ export class MemberInspector {
   /** Adds the problems that are known so far. It inspects in the background, because a slow observation would count as stale. */
   readonly addKnownProblems = (seen: ObservedService): ObservedService => {
     const members = seen.members.map((member) => {
-      if (!isHealthy(member)) return addProblems(member, this.#refresh(member.node).problems);
+      if (!isHealthy(member)) return addProblems(member, this.#refresh(member.node));
       this.#inspections.delete(member.node);
       return member;
     });
     return { ...seen, members };
   };
 
-  #refresh(node: string): Inspection {
+  #refresh(node: string): readonly MemberProblem[] {
     const { now } = this.#connection;
-    const inspection = this.#inspections.get(node) ?? { dueAt: now() + intervalMs, problems: [] };
+    const inspection = this.#inspections.get(node) ?? { dueAt: now() + delayMs, expiresAt: 0, problems: [] };
     this.#inspections.set(node, inspection);
-    if (now() < inspection.dueAt) return inspection;
-    inspection.dueAt = Infinity;
-    void this.#findProblems(node).then((problems) =>
-      Object.assign(inspection, { problems, dueAt: now() + intervalMs }),
-    );
-    return inspection;
+    const at = now();
+    if (at >= inspection.dueAt) {
+      inspection.dueAt = Infinity;
+      void this.#findProblems(node).then((problems) =>
+        Object.assign(inspection, { problems, dueAt: at + intervalMs, expiresAt: at + confirmFailureMs }),
+      );
+    }
+    return at < inspection.expiresAt ? inspection.problems : [];
   }
 
   async #findProblems(node: string): Promise<readonly MemberProblem[]> {

@@ -32,10 +32,17 @@ export function listNetCases(): readonly NetCase[] {
       .flatMap((state) => points.map((point) => ({ state, ...point })));
     return services.flatMap((service) =>
       moments.flatMap((moment) =>
-        strikes.map((strike) => addTitle({ service, operation, ...moment, ...strike })),
+        strikes
+          .filter(({ node }) => exists(node, operation, moment))
+          .map((strike) => addTitle({ service, operation, ...moment, ...strike })),
       ),
     );
   });
+}
+
+/** A growth launches kv-5 after kv-4 has joined, and a shrinking removes kv-5 first. */
+function exists(node: string, operation: string, { nth }: Point): boolean {
+  return node !== 'kv-5' || nth === (operation === 'growth' ? 2 : 1);
 }
 
 function addTitle(one: Omit<NetCase, 'title'>): NetCase {

@@ -74,6 +74,7 @@ class Course {
   constructor(operator: SimulatedOperator, one: NetCase) {
     [this.#operator, this.one] = [operator, one];
     this.restartClock();
+    operator.terraform.onPlan = () => this.#checkIdleTime('a Terraform plan');
     operator.onStep = (step) => {
       this.#checkIdleTime(step);
       if (step !== one.step || (this.#passes += 1) !== one.nth) return;
@@ -165,6 +166,7 @@ async function inspectEnd(
     'a member is down':
       nodes.some(({ name }) => !service.isUp(name)) || status?.nodes.some(({ isHealthy }) => !isHealthy),
     'the nodes differ': new Set(living.map(({ image }) => image)).size > 1,
+    'the rollback was undone': operation === 'rollback' && living.some(({ image }) => image !== 'ami-1'),
     'a spare instance exists': living.length > nodes.length,
     'an operation is unfinished': status?.unfinished?.some(({ kind }) => kind !== 'resize-cleanup'),
     'intact data was rebuilt': (effects.get('rebuild-member') ?? 0) > rebuilds,

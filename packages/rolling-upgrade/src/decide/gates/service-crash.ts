@@ -6,7 +6,7 @@ import { guestOf, type NodeSite } from '../site.js';
  * For this long after a halted run is resumed (ms), a crash does not halt it again. A start attempt that began before the operator's fix
  * may still fail, and systemd's restart count includes the earlier failures. An attempt that fails even later needs another `resume`.
  */
-const afterResumeMs = 60_000;
+export const afterResumeMs = 60_000;
 
 /**
  * The verdict on a service that is down after a crash, with its first error; null if it has not crashed. A failure is final only

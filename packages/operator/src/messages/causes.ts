@@ -45,7 +45,7 @@ function splitCause(says: string): { readonly node: string; readonly problem: st
   return { node: says.slice(0, at), problem: says.slice(at + 2) };
 }
 
-/** Replaces the end of each line, from a colon on, by a reference if an earlier line has the same long text. Pure. */
+/** Replaces the end of each line, from a colon on, or a quotation in it by a reference if an earlier line has the same long text. Pure. */
 export function omitRepeatedCauses(lines: readonly string[]): readonly string[] {
   return lines.map((line, at) => {
     const earlier = lines.slice(0, at).join('\n');
@@ -56,6 +56,9 @@ export function omitRepeatedCauses(lines: readonly string[]): readonly string[] 
         const cause = line.slice(from).replaceAll(/^"|[".]+$/g, '');
         return cause.length >= minRepeatedLength && earlier.includes(cause);
       });
-    return start === undefined ? line : `${line.slice(0, start)}as above`;
+    if (start !== undefined) return `${line.slice(0, start)}as above`;
+    return line.replaceAll(/(?<=: )"[^"]+"/g, (quote) =>
+      quote.length >= minRepeatedLength && earlier.includes(quote) ? 'as above' : quote,
+    );
   });
 }

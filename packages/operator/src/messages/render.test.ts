@@ -155,6 +155,13 @@ describe('the end of a run', () => {
     expect(shownBy(events).at(-1)).toMatch(/aborted +at the halt: prove did not finish/);
   });
 
+  test('a quotation is not repeated before a further problem', () => {
+    const evidence = [causeOf('kv-1'), { ...causeOf('kv-2'), says: `kv-2: ${log}; it has no quorum` }];
+    expect(formatEnd({ kind: 'halted', halt: { ...halt, evidence } })).toContain(
+      '  seen: member-health: kv-2: kafka keeps failing: as above; it has no quorum',
+    );
+  });
+
   test('a refused call is quoted once, and a step of the whole cluster has no internal name', () => {
     const [subject, step] = ['cluster.opening', 'before-run'] as const;
     const evidence = [{ kind: 'no', on: 'service-call', says: log, evidence: {} }] as const;

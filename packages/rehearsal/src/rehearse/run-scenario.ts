@@ -6,6 +6,7 @@ import {
   type Throwaway,
 } from '@moult/operator/internal';
 import type { NodeFacts, ObservedNode } from '@moult/report/internal';
+import { CommandFailed } from '@moult/service';
 import { forkClients, trafficKeyPrefix } from '../clients/start-clients.js';
 import { type NodeQuery, observeNodes } from '../cluster/node-facts.js';
 import { loadData, readData } from '../cluster/test-data.js';
@@ -148,7 +149,7 @@ function maxOutageMsOf({ request, scenario, service }: ScenarioParts): number {
 }
 
 async function createCluster(
-  { service, show, images }: ScenarioParts,
+  { service, show, images, watch }: ScenarioParts,
   session: ClusterSession,
 ): Promise<RunRead> {
   const { create, restore } = chooseCreation(service, images.from.id);
@@ -167,6 +168,13 @@ async function createCluster(
   }
   const code = await create({ ...session, say });
   session.interrupts.first.throwIfAborted();
+  // The summary of a halt has its cause, and the commands that follow it do not apply to a cluster that is about to be removed.
+  if (watch.halt !== null)
+    throw CommandFailed.of(
+      'halted',
+      1,
+      'The creation of the cluster has halted, so there was nothing to upgrade.',
+    );
   if (code !== 0) {
     for (const line of said.slice(-failureLines)) show.summarize(line);
     throw new ClusterNotCreated(`exit code ${String(code)}`);

@@ -65,3 +65,12 @@ test('a rehearsal that passes saves no journals', async () => {
   await new Fakes(folder).rehearse({ readServiceLogs });
   expect(await readdir(folder)).not.toContain('journals');
 });
+
+test('a process that ends with the quoted line is also quoted from its start', async () => {
+  const fakes = new Fakes(folder);
+  const own = attempt.slice(0, -1);
+  const logs = new Map([['kv-2', [...own, 'kv[8]: line 0'].join('\n')]]);
+  await fakes.rehearse({ runScenario: haltedCreation, readServiceLogs: () => Promise.resolve(logs) });
+  const quoted = fakes.lines.flatMap((line) => /kv\[\d\].*/.exec(line)?.[0] ?? []);
+  expect(quoted).toEqual([...own.slice(0, 10), ...own.slice(-10)]);
+});

@@ -71,6 +71,8 @@ export async function saveServiceLogs(
  * because the log of a service that keeps failing may end in the middle of its next start. Pure.
  */
 function quoteLog(logs: ServiceLogs, { subject, evidence }: Halt): readonly string[] {
+  // The log of a member that runs does not show why its answer does not fit.
+  if (evidence.some((one) => one.evidence['problem'] === 'unfit-answer')) return [];
   const causes = evidence.flatMap(({ on, says }) => (on === 'member-health' ? says : []));
   const cause = causes.find((says) => says.startsWith(`${subject}: `)) ?? causes[0] ?? subject;
   const [node = ''] = cause.split(':', 1);
@@ -81,6 +83,17 @@ function quoteLog(logs: ServiceLogs, { subject, evidence }: Halt): readonly stri
   if (lines === undefined) return [];
   const [, error] = /: "([^"…]+)/.exec(cause) ?? [];
   const at = error === undefined ? -1 : lines.findLastIndex((line) => line.includes(error));
-  const start = Math.max(0, at < 0 ? lines.length - quotedLines : at - leadingLines);
-  return [`the log of ${node}:`, ...lines.slice(start, start + quotedLines).map((line) => `  ${line}`)];
+  return [`the log of ${node}:`, ...selectLines(lines, at).map((line) => `  ${line}`)];
+}
+
+/** A process whose last line stands in for an error may have named its cause first, as one that prints its usage does. */
+function selectLines(lines: readonly string[], at: number): readonly string[] {
+  if (at < 0) return lines.slice(-quotedLines);
+  const [process] = /^\S+\[\d+\]: /.exec(lines[at] ?? '') ?? [];
+  const isOwn = (line: string): boolean => process !== undefined && line.startsWith(process);
+  if (lines.findLastIndex(isOwn) !== at)
+    return lines.slice(Math.max(0, at - leadingLines)).slice(0, quotedLines);
+  const own = lines.filter(isOwn);
+  const half = quotedLines / 2;
+  return own.length <= quotedLines ? own : [...own.slice(0, half), '…', ...own.slice(-half)];
 }

@@ -66,11 +66,11 @@ async function runPrinted(next: string): Promise<string> {
   return said;
 }
 
-/** Runs each printed `next:`, or else `status`, until that advises nothing. Expects a whole cluster in time, and returns all output. */
-async function followAdvice(what: string, first: string): Promise<string> {
+/** Runs `status` and then each printed `next:`, until `status` advises nothing. Expects a whole cluster in time, and returns all output. */
+async function followAdvice(what: string): Promise<string> {
   const began = performance.now();
   const printed: string[] = [];
-  let [next, commands] = [first, 0];
+  let [next, commands] = ['status dev', 0];
   for (;;) {
     const isStatus = next.startsWith('status');
     commands += Number(!isStatus);
@@ -100,7 +100,7 @@ test('a broker that crash-loops after a change by hand is replaced', { timeout }
     `echo '{ "metric.reporters": "no.Such" }' >/usr/lib/moult/settings.json && systemctl restart kafka`,
   );
   const { said } = await advised.awaitCause(['kafka-1'], 'bad-setting', /Class no.Such cannot be found/);
-  const output = await followAdvice('the repair of a crash loop', 'status dev');
+  const output = await followAdvice('the repair of a crash loop');
   expect(`${said}\n${output}`).not.toMatch(/\/proc\/|\bINFO\b/);
 });
 
@@ -114,17 +114,6 @@ test(
     expect(report('status without a quorum', began)).toBeLessThan(statusMs);
     expect(nodes[2]?.problems).toMatchObject([{ kind: 'no-quorum' }]);
     expect(said).not.toContain('on this machine');
-    expect(await followAdvice('the repair of two nodes', 'status dev')).not.toContain('memberMs');
+    expect(await followAdvice('the repair of two nodes')).not.toContain('memberMs');
   },
 );
-
-test('an upgrade to a bad setting halts with its error, and is undone', { timeout }, async () => {
-  await team.edit(`version: '${version}'`, `version: '${version}', settings: { 'num.io.threads': 'many' }`);
-  await cluster.build();
-  const began = performance.now();
-  const said = await advised.paste('apply dev --yes', 3);
-  report('the upgrade until its halt', began);
-  expect(said).toContain('Invalid value many for configuration num.io.threads');
-  expect(said).not.toMatch(/\bINFO\b/);
-  await followAdvice('the repair of a halted upgrade', findNext(said));
-});

@@ -130,7 +130,7 @@ export const runRules: readonly Mutation[] = [
   {
     rule: 'a booting instance does not delay the observations of a stopped member',
     file: 'perform/run.ts',
-    find: 'listQueriedNodes(progress), scope',
+    find: 'listQueriedNodes(progress, observation), scope',
     put: 'undefined, scope',
     test: ['proof/launch-ahead.test.ts', 'no instance of a later node is queried'],
   },

@@ -13,6 +13,7 @@ test.each([
   'leader growth killed at start-service 2, kv-4 lost with the majority',
   'leader growth halted at add-member 2, kv-5 unreachable',
   'leader rollback running at start-service 1, kv-2 crash-looping',
+  'leader rollback running at set-guard 1, kv-1 terminated',
   'leader rebuild halted at move-address 1, kv-3 crash-looping',
   'leader shrinking halted at retire-old 1, kv-4 crash-looping',
   'leader shrinking halted at remove-member 1, kv-4 terminated',

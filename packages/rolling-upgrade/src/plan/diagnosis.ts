@@ -148,9 +148,7 @@ function nextRepair(
   const unreachable = replaceable.filter((state) => state.isUnreachable);
   if (states.length - lost.length - unreachable.length < quorum) return leaveToPerson(unreachable);
   const down = replaceable.filter((state) => state.isDown && state.history !== 'blank');
-  // A node without a vote cannot help to restore the quorum, and may need one to join.
-  const voters = down.filter(({ isUnlisted }) => !isUnlisted);
-  const helpful = voters.length === 0 && states.length - out.length >= quorum ? down : voters;
+  const helpful = selectHelpful(down, states);
   if (helpful.length > 0) return { kind: 'replace', nodes: namesOf(helpful) };
   // Without a quorum, running members are unhealthy whatever the state of their instances, so replacing them would not help.
   // An alarm makes them unhealthy too, but does not explain one that is silent.
@@ -160,6 +158,14 @@ function nextRepair(
   // A rebuild comes last, because some services accept a new member only while all others are healthy.
   const [first] = troubled.length > 0 ? replaceable : [...replaceable, ...lost];
   return first === undefined ? null : { kind: 'replace', nodes: [first.spec.name] };
+}
+
+/** A node without a vote cannot help to restore the quorum, and needs one to join. */
+function selectHelpful(down: readonly NodeState[], states: readonly NodeState[]): readonly NodeState[] {
+  const voters = down.filter(({ isUnlisted }) => !isUnlisted);
+  const healthy = states.filter(({ health }) => health === 'healthy');
+  const canJoin = healthy.length >= quorumOf(states.length) || states.some(({ role }) => role === 'leader');
+  return voters.length === 0 && canJoin ? down : voters;
 }
 
 function isHealthyNonVoter({ spec }: NodeState, { members }: Observation['service']): boolean {

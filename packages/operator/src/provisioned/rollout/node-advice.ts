@@ -45,6 +45,9 @@ export async function adviseOnNodes(
   const [first] = placed;
   if (first === undefined) return { repair };
   if (placed.every((one) => isAlike(one, first))) {
+    const rollback =
+      first.release === stack.release ? undefined : await findOpenRollback(session, stack, placed);
+    if (rollback !== undefined) return { repair, differences: rollback };
     const problems = describeSpares(placed);
     const next = session.hints.by(first.release, 'create');
     return problems.length === 0 ? { repair } : { repair, differences: { problems, next } };
@@ -54,6 +57,17 @@ export async function adviseOnNodes(
     repair: blameImage(repair, seen, placed, directions),
     differences: describeDifferences(placed, directions),
   };
+}
+
+/** A rollback stays the goal even if it has ended before any node kept the older release. */
+async function findOpenRollback(
+  session: MemberSession,
+  stack: ClusterDescription,
+  placed: readonly Placed[],
+): Promise<Differences | undefined> {
+  const { isBack, isApplied, toApplied } = await readDirections(session, stack, placed);
+  if (!isBack || placed.some(isApplied)) return undefined;
+  return { problems: ['The rollback has reached no node.', ...describeSpares(placed)], next: toApplied };
 }
 
 function isAlike(one: Placed, other: Placed): boolean {
@@ -82,7 +96,7 @@ function describeSpares(placed: readonly Placed[]): readonly string[] {
   return placed.flatMap(({ id, node, isSpare }) => (isSpare ? `${node} has the spare instance ${id}.` : []));
 }
 
-/** If only spare instances differ, the command keeps the nodes as they are. */
+/** If only spare instances differ, the command keeps the nodes as they are, unless that would undo a rollback. */
 function describeDifferences(placed: readonly Placed[], directions: Directions): Differences {
   const serving = placed.filter(({ isSpare }) => !isSpare);
   const groups = Map.groupBy(serving, ({ release, image }) => `${release} (${image})`);
@@ -98,7 +112,10 @@ function describeDifferences(placed: readonly Placed[], directions: Directions):
       ...(groups.size > 1 ? [`The nodes differ: ${runs.join('; ')}.`] : []),
       ...describeSpares(placed),
     ],
-    next: groups.size > 1 || serving.some(directions.isApplied) ? directions.toApplied : directions.toOther,
+    next:
+      groups.size > 1 || directions.isBack || serving.some(directions.isApplied)
+        ? directions.toApplied
+        : directions.toOther,
   };
 }
 

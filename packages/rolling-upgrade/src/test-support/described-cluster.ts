@@ -89,7 +89,9 @@ export function createCluster(
     const members = seen.members.map((one) => {
       const more = cluster.report(one.node);
       if (more === 'silent') return { ...one, answer: { kind: 'silent' as const, because: 'timeout' } };
-      return { ...one, answer: { ...one.answer, stopBlockers: [], ...more } as MemberAnswer };
+      // On a silent member, `stopBlockers` would be the verdict of a peer, which only a crashing member gets.
+      const checked = one.answer.kind === 'silent' ? {} : { stopBlockers: [] };
+      return { ...one, answer: { ...one.answer, ...checked, ...more } as MemberAnswer };
     });
     return { ...seen, members, groups: [{ name: 'all', members: names, needs: nodes - 1 }] };
   };

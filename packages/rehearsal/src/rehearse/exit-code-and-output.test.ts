@@ -33,10 +33,10 @@ test('a pass with an undecided write pause exits with 0, and the last line gives
   const middle = (from + to) / 2;
   // The pause is just above its limit of 5 s. A longer one would also leave too few of this short run's writes answered.
   const operations = watched.record.operations.map((one): Operation => {
-    const isLost = one.kind === 'write' && (one.end ?? 0) > middle && (one.end ?? 0) < middle + 5_050;
+    const isLost = one.kind === 'write' && (one.end ?? 0) > middle && (one.end ?? 0) < middle + 5_005;
     return isLost ? { ...one, outcome: 'unknown' } : one;
   });
-  const waits = [{ who: 'kv-1', from: middle, to: middle + 5_050, ms: 3_000 }];
+  const waits = [{ who: 'kv-1', from: middle, to: middle + 5_005, ms: 3_000 }];
   const host = { ...watched.host, waits };
   const slow = { ...watched, record: { ...watched.record, operations }, host };
   const passed = said(await buildJudgedResult({ watched: slow, leadership: 'disturbed' }));

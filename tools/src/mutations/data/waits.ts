@@ -80,8 +80,8 @@ export const waitInvariants: readonly DataInvariant[] = [
       ),
       inOperator('provisioned/rollout/node-advice')(
         'one crash undoes no rollback',
-        'directions.isBack',
-        'false',
+        'blaming = directions.isBack',
+        'blaming = false',
         'the net holds',
       ),
       inOperator('provisioned/rollout/member-advice')(

@@ -9,7 +9,7 @@ import { timeoutMsOf } from '../rules.js';
 import { isRejected } from './answer.js';
 import { applies, listRecipients } from './collect.js';
 import type { CallInput, DescribedMember } from './member.js';
-import { findRecipients, type QueryContext, reachMembers } from './query.js';
+import { findRecipients, type QueryContext, reachMember } from './query.js';
 
 /** How long a caller waits for a request (ms). It then continues in the background, so that the lease can be renewed. */
 const waitMs = 10_000;
@@ -117,8 +117,8 @@ export class ChangeSender {
 
   /** The node's own member, or null if the call does not apply to it. */
   async #reach(change: Change, node: string): Promise<DescribedMember | null> {
-    const [own] = await reachMembers(this.#context, [node]);
-    if (own === undefined || !('member' in own)) throw new Error(own?.because);
+    const own = await reachMember(this.#context, node);
+    if (!('member' in own)) throw new Error(own.because);
     return change.when === undefined || applies(change, own) ? own.member : null;
   }
 

@@ -44,6 +44,20 @@ test('a second member gets a shared call while the first one still hangs', async
   );
 });
 
+test('a shared call does not wait for a member whose plain call hangs', async () => {
+  await using cluster = new LedgerCluster();
+  // The first member answers only once the shared call has been made.
+  const folder = await mkdtemp(join(tmpdir(), 'moult-shared-'));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  const asked = join(folder, 'asked');
+  const script = '[ $0 != 10.0.0.1 ] || until [ -e $1 ]; do sleep 0.1; done';
+  const own = { run: ['sh', '-c', script, '{address}', asked], as: 'text' };
+  const all = { run: ['touch', asked], as: 'text', shared: true };
+  expect(await observe(cluster, { ask: { ...ledger.ask, own, all } })).toMatchObject(
+    nodes.map(() => ({ healthy: true })),
+  );
+});
+
 const create = {
   defaultVersion: '1.9.2',
   versions: { '1.9.2': { url: 'https://example.com/a.tgz', sha256: 'a'.repeat(64) } },

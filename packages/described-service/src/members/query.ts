@@ -19,6 +19,7 @@ import {
   sendForReply,
 } from './collect.js';
 import { addVersion, UnfitAnswer } from './conclude.js';
+import { awaitRespondents } from './await-respondents.js';
 import { checkDirectories } from './directories.js';
 import { type CallInput, callText, DescribedMember } from './member.js';
 import { findNoQuorum, needsMajority } from './no-quorum.js';
@@ -70,19 +71,12 @@ export function queryLimits({
   return { deadlineMs: memberDeadlineMs(connection, queryMsOf(description)) };
 }
 
-/** Sends the plain status calls to the members of these nodes. */
-export function reachMembers(
-  context: QueryContext,
-  nodes: readonly string[],
-): Promise<readonly (Respondent | Unknown)[]> {
+/** Sends the plain status calls to a node's member. */
+export function reachMember(context: QueryContext, node: string): Promise<Respondent | Unknown> {
   const { description, connection } = context;
-  return Promise.all(
-    nodes.map((node) =>
-      DescribedMember.open(description, connection, node).then(
-        (member) => askPlain(description, member, queryLimits(context)),
-        (error: unknown) => ({ ...silenceOf(error), node }),
-      ),
-    ),
+  return DescribedMember.open(description, connection, node).then(
+    (member) => askPlain(description, member, queryLimits(context)),
+    (error: unknown) => ({ ...silenceOf(error), node }),
   );
 }
 
@@ -130,21 +124,24 @@ async function queryEach(
   nodes: readonly string[],
   focus: ObservationFocus | undefined,
 ): Promise<readonly Queried[]> {
-  const reached = await reachMembers(context, nodes);
+  const reaching = nodes.map((node) => reachMember(context, node));
+  const early = await awaitRespondents(reaching, queryLimits(context).deadlineMs / 2);
   // A member that is stopping or starting has the least reliable view of the cluster, so it gets a shared call last.
   const busy = [...(focus?.stopping ?? []), ...(focus?.returning ?? [])];
   const rank = ({ member }: Respondent): number => Number(busy.includes(member.node));
-  const respondents = reached.filter((one) => 'member' in one).sort((a, b) => rank(a) - rank(b));
+  const respondents = early.toSorted((a, b) => rank(a) - rank(b));
   // Without a quorum, a call about the whole cluster would only run into its deadline.
   const isQuorumLost = await hasLostQuorum(context, respondents);
   const further = new FurtherCalls(isQuorumLost ? [] : respondents, queryLimits(context));
   const scope = isQuorumLost ? statusOnly : focus;
   const collected = await Promise.all(
-    reached.map(async (one) => ('member' in one ? collect(context, one, further, scope) : one)),
+    reaching.map((plain) =>
+      plain.then(async (one) => ('member' in one ? collect(context, one, further, scope) : one)),
+    ),
   );
   return Promise.all(
     collected.map(async (one, at) => {
-      const plain = reached[at];
+      const plain = await reaching[at];
       const state = 'member' in one ? await conclude(context, one, focus) : one;
       return { state, ...(plain !== undefined && 'member' in plain && { respondent: plain }) };
     }),

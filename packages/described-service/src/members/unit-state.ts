@@ -21,7 +21,7 @@ const printRestarts = `systemctl show -p ActiveState -p NRestarts -p StateChange
 
 const printUnfinished = `[ ! -e ${unfinishedFile} ] || cat ${unfinishedFile}`;
 
-/** What a member's node knows about its process. */
+/** The state of a member's process, as its node reports it. */
 export interface UnitState {
   /** Present while systemd keeps restarting the member. A clause for a message. */
   readonly restarts?: string;

@@ -14,6 +14,9 @@ test.each([
   'leader growth halted at add-member 2, kv-5 unreachable',
   'leader rollback running at start-service 1, kv-2 crash-looping',
   'leader rollback running at set-guard 1, kv-1 terminated',
+  'leader rollback killed at start-service 1, kv-3 stopped',
+  'leader creation paused at start-service 2, kv-1 crash-looping',
+  'leader repair running at set-guard 1, kv-1 unable to catch up',
   'leader rebuild halted at move-address 1, kv-3 crash-looping',
   'leader shrinking halted at retire-old 1, kv-4 crash-looping',
   'leader shrinking halted at remove-member 1, kv-4 terminated',
@@ -41,6 +44,7 @@ test('status names a spare instance, and the advice only terminates it', async (
   effects.clear();
   const { said, next } = await operator.run('status');
   expect(said).toContain('kv-3 has the spare instance i-003.');
+  expect(said).not.toContain('of i-003 changes');
   expect(await operator.run(next ?? '')).toMatchObject({ exitCode: 0 });
   expect([effects.get('terminate'), effects.get('launch')]).toEqual([1, undefined]);
 });

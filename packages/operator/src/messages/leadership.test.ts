@@ -56,6 +56,6 @@ test('a minority cannot elect a leader, so a lost quorum is not shown as an elec
 
 test('members that do not answer are not called unhealthy, and their return is no new term', () => {
   const [healthy, unknown] = [leadershipOf(seen(member('c', 4, 'c'))), leadershipOf(seen(silent))];
-  expect(leadershipLine(healthy, unknown)).toBe('no member answers this machine');
+  expect(leadershipLine(healthy, unknown)).toBe('no member answers');
   expect(leadershipLine(unknown, healthy)).toMatch(/term 4$/);
 });

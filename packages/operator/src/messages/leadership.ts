@@ -45,7 +45,7 @@ export function leadershipOf({ members, groups }: ObservedService): Leadership {
 /** Describes a change in leadership; null if there is nothing new to show. */
 export function leadershipLine(before: Leadership | null, now: Leadership): string | null {
   if (JSON.stringify(before) === JSON.stringify(now)) return null;
-  if (now.isUnknown === true) return before === null ? null : 'no member answers this machine';
+  if (now.isUnknown === true) return before === null ? null : 'no member answers';
   if ((now.isLeaderless ?? before?.isLeaderless) === true)
     return `${String(now.voters)} of ${String(now.members)} members are healthy`;
   return now.term === 0 && before === null ? null : electionLine(before, now);

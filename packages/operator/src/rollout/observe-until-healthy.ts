@@ -170,11 +170,13 @@ export function isWaitedFor(seen: Observation): boolean {
   return failingNodes(seen).length > 0;
 }
 
+/** EC2 may list an instance as pending when it already runs, or has already been terminated. */
 function failingNodes({ cloud, service }: Observation): readonly string[] {
+  const living = cloud.instances.filter(({ state }) => state === 'running' || state === 'pending');
   return service.members
     .filter(({ answer }) => answer.kind === 'silent' || !answer.healthy)
     .map(({ node }) => node)
-    .filter((node) => cloud.instances.some((one) => one.node === node && one.state === 'running'));
+    .filter((node) => living.some((one) => one.node === node));
 }
 
 function listDoubledNodes({ cloud }: Observation): readonly string[] {

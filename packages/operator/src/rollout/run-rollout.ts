@@ -7,6 +7,7 @@ import { runPlanLines, shortPlanLines } from '../messages/plan-lines.js';
 import type { CommandEnd } from './report/run-report.js';
 import { writeReport } from './report/write-report.js';
 import { isRollbackDue, rollBackAutomatically } from './automatic-rollback.js';
+import { sayWindowWait } from './checks/runner-checks.js';
 import { type Confirm, confirmWriteLoss } from './confirm-write-loss.js';
 import {
   cacheEntry,
@@ -50,6 +51,7 @@ export async function startRun(
   await confirmWriteLoss(plan, confirm);
   const names = await readPlanNames(target.deployment, plan, seen);
   sayDetails(runner, runPlanLines(plan, seen, names), shortPlanLines(plan, seen, names));
+  if (plan.checks !== undefined) sayWindowWait(runner, plan.settings.canaryBakeMs);
   const begun = { intent: plan.intent, release: plan.release, ...(await target.origin?.(plan, last)) };
   const isRotation = cluster.scope.request.command === 'rotate';
   const purpose = isRotation ? 'rotation' : await findPurpose(begun, () => readSecretsNote(records));

@@ -30,10 +30,13 @@ interface Hanging {
   readonly ownDeadlineMs?: number;
   /** The round trip, which is known only after the first second. */
   readonly roundTripMs?: number;
+  /** How long SSM takes to return the secrets, which every query needs. */
+  readonly secretsMs?: number;
 }
 
 /** Makes the queries of `status` to five members, of which the first ones let every query and script time out. */
-async function queryAsStatus({ memberMs, hung, rounds = 1, ownDeadlineMs, roundTripMs = 0 }: Hanging) {
+async function queryAsStatus(hanging: Hanging) {
+  const { memberMs, hung, rounds = 1, ownDeadlineMs, roundTripMs = 0, secretsMs } = hanging;
   const scenario = new Scenario({ seed: 1, nodes: 5 });
   const { cloud, guests, service } = await scenario.observe();
   const [deadlines, timeLimit] = [new DeadlineExtension(), new TimeLimit()];
@@ -45,10 +48,11 @@ async function queryAsStatus({ memberMs, hung, rounds = 1, ownDeadlineMs, roundT
     memberMs,
     extraMs: deadlines.extraMs,
     run,
-    secrets: () => Promise.resolve(new Map()),
+    secrets: () => (secretsMs === undefined ? Promise.resolve() : sleep(secretsMs)).then(() => new Map()),
   };
   const connection = timeLimit.apply(unlimited as unknown as ClusterConnection, consul);
   const query = async (member: ObservedMember, at: number): Promise<ObservedMember> => {
+    await connection.secrets();
     if (at >= hung) return member;
     for (let round = 0; round < rounds; round += 1)
       await sleep(ownDeadlineMs ?? memberDeadlineMs(connection));
@@ -96,6 +100,12 @@ test('status does not wait for a driver that ignores the limit', async () => {
 test('a round trip that is measured after the first query extends the limit', async () => {
   const distant = { memberMs: 2_000, hung: 1, ownDeadlineMs: 15_000, roundTripMs: 300 };
   expect(await queryAsStatus(distant)).toMatchObject({ answering: 4 });
+});
+
+test('slow calls to AWS do not make healthy members unreachable', async () => {
+  expect(await queryAsStatus({ memberMs: 2_000, hung: 1, secretsMs: 12_000 })).toMatchObject({
+    answering: 4,
+  });
 });
 
 test('the checks of a healthy cluster keep their own deadlines', async () => {

@@ -31,6 +31,8 @@ export class TimeLimit {
   /** When one `memberMs` has passed. */
   #memberEndsAt = Infinity;
   #stage: 'observing' | 'checking' | 'lifted' = 'observing';
+  /** The number of calls to AWS that are in progress, and when the first of them began. */
+  readonly #excluded = { calls: 0, since: 0 };
   #observation: Promise<Observation> | undefined;
 
   /** The time (ms) until the end of the current stage. Negative after it. */
@@ -38,7 +40,8 @@ export class TimeLimit {
     if (this.#stage === 'lifted') return Infinity;
     const travelMs = stageRoundTrips * (this.#timing.roundTripMs?.() ?? 0);
     const extraMs = this.#stage === 'observing' ? observationMs + travelMs : totalMs + 2 * travelMs;
-    return this.#memberEndsAt + extraMs - Date.now();
+    const { calls, since } = this.#excluded;
+    return this.#memberEndsAt + extraMs - (calls > 0 ? since : Date.now());
   };
 
   /** Returns a connection whose queries and scripts end with the limit. The first call starts the limit. */
@@ -49,7 +52,11 @@ export class TimeLimit {
       this.#timing = connection;
     }
     const { run } = connection;
-    const limited = { ...connection, remainingMs: this.remainingMs };
+    const limited = {
+      ...connection,
+      remainingMs: this.remainingMs,
+      secrets: () => this.exclude(connection.secrets()),
+    };
     if (run === undefined) return limited;
     return {
       ...limited,
@@ -58,6 +65,19 @@ export class TimeLimit {
         return this.limit(run(node, { ...script, deadlineMs }));
       },
     };
+  }
+
+  /** Stops the clock during a call to AWS. Otherwise, throttling would leave no time for the members, and healthy ones would seem unreachable. */
+  async exclude<Value>(call: Promise<Value>): Promise<Value> {
+    const excluded = this.#excluded;
+    if (excluded.calls === 0) excluded.since = Date.now();
+    excluded.calls += 1;
+    try {
+      return await call;
+    } finally {
+      excluded.calls -= 1;
+      if (excluded.calls === 0) this.#memberEndsAt += Date.now() - excluded.since;
+    }
   }
 
   /**

@@ -61,7 +61,7 @@ function isCuredByRun({ plan, progress, observation }: Situation, { node, kind }
   return kind === 'stale-data' && stage === 'out' && isCopying;
 }
 
-/** Members that start together may restart until their peers exist, so a crash counts only once no peer can change any more. */
+/** Members that start together may restart until their peers exist, so a crash counts only once every peer answers or has failed too. */
 function omitEarlyCrashes(
   situation: Situation,
   failures: readonly MemberFailure[],
@@ -71,7 +71,7 @@ function omitEarlyCrashes(
   const isSettled = plan.nodes.every(
     ({ name }) =>
       exempt.has(name) ||
-      isHealthyVoter(observation, name, plan.settings.freshMs) ||
+      answerOf(observation, name, plan.settings.freshMs) !== null ||
       failures.some(({ node }) => node === name),
   );
   return isSettled ? failures : failures.filter(({ kind }) => kind !== 'crashing' && kind !== 'stopped');

@@ -20,7 +20,8 @@ export function putCausesFirst(
   verdicts: readonly Verdict[],
 ): readonly Verdict[] {
   const isSilent = byNode(situation.observation.service.members).get(subject)?.answer.kind === 'silent';
-  const isExplained = isSilent && verdicts.some(({ on }) => on === 'tolerance-restored');
+  const isExplained =
+    isSilent && verdicts.some(({ on }) => on === 'tolerance-restored' || on === 'service-runs');
   const gates = verdicts.filter(({ on }) => on !== 'member-health' && !(isExplained && symptomGates.has(on)));
   const failures = verdicts.filter(({ on }) => on === 'member-health');
   const causes = listMemberCauses(situation).filter(

@@ -87,7 +87,7 @@ export function listFailures(seen: Pick<Observation, 'cloud' | 'service'>): read
 /** How long (ms) a failure must be observed before it ends a wait. That outlasts a restart by hand, and no inspection is reused for longer. */
 export const confirmFailureMs = 20_000;
 
-/** The same for answers that do not fit. All members of a new cluster may lack a value until they have found each other. */
+/** How long (ms) a value must be missing from every answer before that ends a wait. The members of a new cluster may lack it until they have found each other. */
 const confirmUnfitMs = 60_000;
 
 /** Confirms failures over consecutive observations. A terminated instance needs no confirmation, because it cannot return. */

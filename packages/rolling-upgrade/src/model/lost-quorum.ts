@@ -16,12 +16,12 @@ const failures: ReadonlySet<ProblemKind> = new Set<ProblemKind>([
   'wrong-version',
 ]);
 
-/** Whether EC2 and the instances show that the members of most nodes do not run. Pure. */
+/** Whether EC2 and the instances show that too many members are down for the rest to form a quorum. Pure. */
 export function isMajorityDown(nodes: readonly Node[], seen: Machines): boolean {
-  return nodes.filter((node) => isKnownDown(node, seen)).length >= quorumOf(nodes.length);
+  return nodes.filter((node) => !isKnownDown(node, seen)).length < quorumOf(nodes.length);
 }
 
-/** Gives the problem `no-quorum` to the running members that do not answer while most others are known to be down. Pure. */
+/** Gives the problem `no-quorum` to the running members that do not answer while half or more of all nodes are known to be down. Pure. */
 export function markLostQuorum(nodes: readonly Node[], seen: Observation): Observation {
   const answers = byNode(seen.service.members);
   const down = nodes.filter((node) => {
@@ -29,10 +29,13 @@ export function markLostQuorum(nodes: readonly Node[], seen: Observation): Obser
     if (answer?.kind !== 'silent') return false;
     return isKnownDown(node, seen) || answer.problems?.some(({ kind }) => failures.has(kind)) === true;
   });
-  if (down.length < quorumOf(nodes.length)) return seen;
+  if (nodes.length - down.length >= quorumOf(nodes.length)) return seen;
   const names = down.map(({ name }) => name);
   const problems = [
-    { kind: 'no-quorum', message: `it has no quorum, because ${names.join(', ')} are down` },
+    {
+      kind: 'no-quorum',
+      message: `it has no quorum, because ${names.join(', ')} ${names.length === 1 ? 'is' : 'are'} down`,
+    },
   ] as const;
   const members = seen.service.members.map((member) =>
     !names.includes(member.node) && isUnexplained(member) && isReachable(member.node, seen)

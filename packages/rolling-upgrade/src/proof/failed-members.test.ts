@@ -1,8 +1,11 @@
 import { expect, test } from 'vitest';
+import { selectBlockingNodes } from '../decide/failed-members.js';
 import { findFailure } from '../model/failures.js';
 import type { ProblemKind } from '../model/problem.js';
 import { breakNode } from '../simulator/breakage.js';
 import { Scenario } from '../simulator/scenario.js';
+import { atStep } from '../test-support/at-step.js';
+import { createCluster } from '../test-support/described-cluster.js';
 import { whenStarted } from '../test-support/resized.js';
 
 test.each([
@@ -178,4 +181,38 @@ test('a resumed run gives a repaired member a minute to recover', async () => {
   const { scenario, hands } = await runWithProblem('crashing', { cureMs: 70_000 });
   await scenario.ask('resume', 'repaired');
   expect(await scenario.runOnce(null, hands)).toMatchObject({ outcome: 'done' });
+});
+
+test('a halt at a new member that crashes omits the gates that only repeat its silence', async () => {
+  const scenario = new Scenario({ seed: 1, nodes: 3 });
+  const plan = await scenario.mustPlan('upgrade', '2');
+  const crash = () => scenario.world.cloud.crashingImages.add('ami-2');
+  const end = await scenario.runOnce(plan, scenario.hands(), whenStarted('prove', crash));
+  const gates = end.kind === 'halted' ? end.halt.evidence.map(({ on }) => on) : [];
+  expect(gates).toContain('service-runs');
+  expect(gates).not.toContain('version-right');
+});
+
+test('a call after a start is not repeated once its instance is stopped', async () => {
+  const cluster = createCluster();
+  const { cloud, time } = cluster.world;
+  let stoppedAt = 0;
+  cluster.answer = (request) => {
+    if (request !== 'send warm kv-1') return undefined;
+    const machine = [...cloud.machines.values()].findLast(({ node }) => node === 'kv-1');
+    if (stoppedAt === 0) cloud.stop({ kind: 'stop-instance', instance: machine?.id ?? '' });
+    stoppedAt ||= time.now;
+    return { kind: 'again', because: 'connection refused' };
+  };
+  expect(await cluster.upgrade()).toMatchObject({
+    halt: { step: 'after-start', because: 'the instance of kv-1 is stopped' },
+  });
+  expect(time.now - stoppedAt).toBeLessThan(30_000);
+});
+
+test('a node that its peers still report as stale blocks a resume, unless the run is rebuilding it', async () => {
+  const { plan, progress } = await atStep('prove');
+  const rebuilding = { ...plan, moves: plan.moves.map((move) => ({ ...move, rebuild: true as const })) };
+  expect(selectBlockingNodes({ plan, progress }, ['kv-1'], [])).toEqual(['kv-1']);
+  expect(selectBlockingNodes({ plan: rebuilding, progress }, ['kv-1'], [])).toEqual([]);
 });

@@ -89,6 +89,12 @@ test('the plan of an upgrade that waits for its window says so once', async () =
   expect((await operator.run('plan')).said.match(/waits for a maintenance window/g)).toHaveLength(1);
 });
 
+test('the plan that a run prints says that it waits for its window', async () => {
+  const operator = new SimulatedOperator();
+  operator.checks = closed;
+  expect((await operator.run('renew-certificates')).said).toContain('waits for a maintenance window');
+});
+
 test('a resume in a closed window does not advise itself, and an abort says that nothing was stored', async () => {
   const operator = createOperator(closed);
   await operator.run('apply');

@@ -5,7 +5,7 @@ import type { Command } from '../command.js';
 export const outputsCommand: Command<object, Outputs> = {
   name: 'outputs',
   group: 'Inspect',
-  summary: 'show the addresses, ports, security group and CA certificate',
+  summary: 'show the addresses, ports and security group; --json adds the CA certificate',
   clusters: ['provisioned'],
   options: [],
   json: 'document',

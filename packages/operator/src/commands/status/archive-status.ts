@@ -8,7 +8,7 @@ import type { MemberSession } from '../../provisioned/session/cluster-session.js
 /** The deadline for reading the archive's state (ms). It exceeds the script's own limits. */
 const readMs = 100_000;
 
-/** Reads and prints the state of point-in-time recovery. Undefined if the cluster has none. A failed read is a problem of the result. */
+/** Reads the state of point-in-time recovery. Undefined if the cluster has none. A failed read is a problem of the result. */
 export async function readArchiveStatus(session: MemberSession): Promise<ArchiveStatus | undefined> {
   const { archive: settings, service } = session.release;
   const monitor = service.backup?.archive?.monitor;
@@ -22,13 +22,10 @@ export async function readArchiveStatus(session: MemberSession): Promise<Archive
       }),
     ),
   );
-  const status = await (session.timeLimit?.limit(reading) ?? reading).then(
+  return (session.timeLimit?.limit(reading) ?? reading).then(
     (state) => judgeArchive(state, settings.baseBackupHours),
     (error: unknown) => unknownArchive(describeFailure(error)),
   );
-  for (const line of describeArchive(status, session.hints.other('build', '--refresh').text))
-    session.say(line);
-  return status;
 }
 
 function describeFailure(error: unknown): string {
@@ -36,7 +33,8 @@ function describeFailure(error: unknown): string {
   return error.errors.map(errorMessage).join('; ') || 'no instance is running';
 }
 
-function describeArchive(status: ArchiveStatus, refresh: string): readonly string[] {
+/** Formats the state of an archive. `refresh` is the command that updates the image. Pure. */
+export function describeArchive(status: ArchiveStatus, refresh: string): readonly string[] {
   const { ranges, gaps, backlog, baseBackup, problems } = status;
   const isOldImage = ranges === null && problems.every(({ kind }) => kind !== 'unknown');
   const covered = ranges?.map(({ from, to }) => `${from} to ${to}`).join(', ') ?? 'unknown';

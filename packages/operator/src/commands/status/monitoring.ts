@@ -10,7 +10,7 @@ import {
   type AccountSession,
   type MemberSession,
 } from '../../provisioned/session/cluster-session.js';
-import { readArchiveStatus } from './archive-status.js';
+import { describeArchive, readArchiveStatus } from './archive-status.js';
 import type { ArchiveStatus, ClusterStatus } from '../results.js';
 
 type Monitoring = Required<Pick<ClusterStatus, 'backup' | 'certificates'>> & Pick<ClusterStatus, 'archive'>;
@@ -39,8 +39,11 @@ export function chooseBackupLimit(
 export async function readMonitoring(
   session: MemberSession,
   limit: BackupLimit | undefined,
+  archiveReading: Promise<ArchiveStatus | undefined> = readArchiveStatus(session),
 ): Promise<Monitoring> {
-  const archive = await readArchiveStatus(session);
+  const archive = await archiveReading;
+  const refresh = session.hints.other('build', '--refresh').text;
+  for (const line of archive === undefined ? [] : describeArchive(archive, refresh)) session.say(line);
   const [backup, certificates] = await Promise.all([
     readBackupAge(session, archive, limit).catch(warnOfUnreadable(session, 'backups')),
     readCertificates(session).catch(warnOfUnreadable(session, 'certificates')),

@@ -18,6 +18,7 @@ import { printClusterStatus, type RunStatus } from '../../rollout/status.js';
 import { TimeLimit } from '../../rollout/time-limit.js';
 import type { OpenAdopted, OpenProvisioned } from '../command.js';
 import type { ClusterStatus, NodeStatus } from '../results.js';
+import { readArchiveStatus } from './archive-status.js';
 import { readEc2Warnings } from './ec2-status.js';
 import { chooseBackupLimit, readMonitoring, readReleaseBackup } from './monitoring.js';
 import type { MemberSession } from '../../provisioned/session/cluster-session.js';
@@ -36,6 +37,8 @@ export async function runProvisioned(
   const session = { ...opened.session, timeLimit: new TimeLimit() };
   const managed = await observeProvisioned(session);
   const describe: typeof managed.describe = async () => {
+    // The read begins now, because a member that hangs would leave it little of the time limit.
+    const archive = definition === null || managed.stack === null ? undefined : readArchiveStatus(session);
     const details = await managed.describe();
     const { cluster } = details;
     if (cluster === null) return details;
@@ -53,7 +56,7 @@ export async function runProvisioned(
     session.say(formatNodeHints(session.hints));
     const monitoring = await (definition === null
       ? readReleaseBackup(session)
-      : readMonitoring(session, chooseBackupLimit(definition)));
+      : readMonitoring(session, chooseBackupLimit(definition), archive));
     const warned = { ...cluster, warnings: [...(cluster.warnings ?? []), ...warnings] };
     return { ...details, cluster: warned, ...monitoring };
   };

@@ -223,6 +223,10 @@ function connectCluster(route: ClusterTarget, readMemberMs = () => route.memberM
       provisioning.optionalSecrets,
     );
   let secrets = memoize(readSecrets);
+  const findInstance = (node: string): Promise<string> => {
+    const finding = observer.instanceOf(node, sameMomentMs);
+    return route.timeLimit?.exclude(finding) ?? finding;
+  };
   const reach: ClusterConnection = {
     nodes: description.nodes.map(({ name }) => name),
     serviceAddresses: new Map(description.nodes.map((node) => [node.name, node.serviceAddress])),
@@ -231,9 +235,8 @@ function connectCluster(route: ClusterTarget, readMemberMs = () => route.memberM
       secrets = memoize(readSecrets);
     },
     operatorOnly: memoize(() => readOperatorSecrets(route)),
-    forward: createForwarder(sessionOf, observer),
-    run: async (node, script) =>
-      runScript(await sessionOf(await observer.instanceOf(node, sameMomentMs)), script),
+    forward: createForwarder(sessionOf, findInstance),
+    run: async (node, script) => runScript(await sessionOf(await findInstance(node)), script),
     now,
     roundTripMs: () => sshPool.roundTripMs(),
     get memberMs() {
@@ -279,12 +282,12 @@ async function readOperatorSecrets({
  */
 function createForwarder(
   sessionOf: (instance: string) => Promise<SshSession>,
-  observer: AwsObserver,
+  findInstance: (node: string) => Promise<string>,
 ): ClusterConnection['forward'] {
   const stable = stableDials();
   const host = '127.0.0.1';
   return async (node, port) => {
-    const instance = await observer.instanceOf(node, sameMomentMs);
+    const instance = await findInstance(node);
     await sessionOf(instance);
     return stable({ instance, host, port }, async () => (await sessionOf(instance)).forward(host, port));
   };

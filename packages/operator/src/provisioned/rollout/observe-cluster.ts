@@ -33,9 +33,20 @@ export async function observeCluster(
       ...(release.instanceType === undefined ? {} : { instanceType: release.instanceType }),
     }),
   ]);
+  // A spare instance is only terminated, so none of its settings would have been carried over.
+  const spares = listSpares(release.nodes, seen);
   const instances = seen.cloud.instances.map((one) => {
-    const lost = losses.get(one.id) ?? [];
+    const lost = spares.includes(one.id) ? [] : (losses.get(one.id) ?? []);
     return { ...one, ...protection.get(one.id), ...(lost.length === 0 ? {} : { losses: lost }) };
   });
   return { ...seen, cloud: { ...seen.cloud, instances, credentialsEnd } };
+}
+
+/** Lists the instances whose node's volume is attached to another one. */
+function listSpares(nodes: Release['nodes'], { cloud }: Observation): readonly string[] {
+  return cloud.instances.flatMap(({ id, node }) => {
+    const volume = nodes.find(({ name }) => name === node)?.volume;
+    const attachment = cloud.volumes.find((one) => one.id === volume)?.attachment;
+    return attachment?.kind === 'attached' && attachment.instance !== id ? id : [];
+  });
 }

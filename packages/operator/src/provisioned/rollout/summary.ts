@@ -98,7 +98,7 @@ export function summarise(
     environment,
     cluster,
     release: releasesOf(instances) ?? description.release,
-    leadership: leadershipLine(null, leadership) ?? noLeadership(seen),
+    leadership: renameRoles(leadershipLine(null, leadership) ?? noLeadership(seen), roles),
     warnings: [...warningsOf(seen), ...unsafeOf(seen), ...(seen.service.cautions ?? []), ...cautions],
     nodes: lines.map((line) => ({ ...line, roleName: describeRole(line.role, line.problems, roles) })),
     ...summariseAgents(seen.service),
@@ -204,7 +204,7 @@ export function saySummary(output: AccountSession, summary: ClusterSummary): voi
     describeRole(role, problems, roles),
   ]);
   const table = [
-    `${summary.environment}/${summary.cluster}: ${renameRoles(summary.leadership, roles)}`,
+    `${summary.environment}/${summary.cluster}: ${summary.leadership}`,
     ...columnLines([['node', 'zone', 'service address', 'version', 'role'], ...rows]),
   ];
   sayDetails(output, lines, [...table, ...lines.slice(table.length)]);
@@ -265,7 +265,7 @@ export function summaryLines(summary: ClusterSummary, roles?: RoleNames): readon
     describeRole(one.role, one.problems, roles),
   ]);
   return [
-    `${summary.environment}/${summary.cluster}, ${summary.release}: ${renameRoles(summary.leadership, roles)}`,
+    `${summary.environment}/${summary.cluster}, ${summary.release}: ${summary.leadership}`,
     ...columnLines([head, ...rows]),
     ...summary.nodes.flatMap(describeNode),
     ...formatAgents(

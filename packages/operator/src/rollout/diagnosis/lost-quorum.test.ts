@@ -36,6 +36,13 @@ test.each([
   },
 );
 
+test('one of two voters has no quorum either', async () => {
+  const { plan, look, ports } = await createTimingOut(['kv-1']);
+  const { service } = await observeUntilHealthy(ports, { ...plan, nodes: plan.nodes.slice(0, 2) });
+  expect(await look.mock.calls[0]?.[2]).toBe(true);
+  expect(service.members[1]?.answer.problems).toMatchObject([{ kind: 'no-quorum' }]);
+});
+
 test('instances that are missing from a listing are not known to be down', async () => {
   const { plan, ports } = await createTimingOut([], (seen) => ({
     ...seen,

@@ -128,7 +128,7 @@ function listBroken(rules: Readonly<Record<string, boolean | undefined>>): reado
   return Object.entries(rules).flatMap(([violation, isBroken]) => (isBroken === true ? violation : []));
 }
 
-/** What is wrong with the advice of a command. */
+/** Lists the rules that the advice of a command violates. */
 function inspectAdvice(end: CommandEnd, { fault }: NetCase): readonly string[] {
   const { exitCode, next } = end;
   return listBroken({
@@ -149,7 +149,7 @@ function selectFindings({ exitCode, said }: CommandEnd): string {
     .join('\n');
 }
 
-/** What is wrong with the cluster at the end. */
+/** Lists the rules that the cluster violates at the end of a case. */
 async function inspectEnd(
   operator: SimulatedOperator,
   { operation, fault }: NetCase,

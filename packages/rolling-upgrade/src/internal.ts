@@ -94,7 +94,7 @@ export type { Selection } from './plan/repair.js';
 export { describeProblems, listProblems } from './model/list-problems.js';
 export type { MemberProblem, ProblemKind, Remedy } from './model/problem.js';
 export type { VolumeStall } from './model/mounted-volume.js';
-export { selectBlockingNodes } from './decide/failed-members.js';
+export { awaitsStart, selectBlockingNodes } from './decide/failed-members.js';
 export {
   confirmFailureMs,
   describeFailures,

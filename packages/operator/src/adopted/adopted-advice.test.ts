@@ -21,7 +21,7 @@ test('after an aborted upgrade, status names the unchanged nodes, and advises th
   await scenario.ask('abort', 'later');
   await scenario.runOnce(null);
   const { repair, differences } = await advise(scenario);
-  expect(repair).toBeUndefined();
+  expect(repair.out).toEqual([]);
   expect(differences?.problems).toEqual(['The nodes differ: the aborted run has not changed kv-2, kv-3.']);
   expect(differences?.next.text).toMatch(/ upgrade .*--image ami-2$/);
 });
@@ -29,9 +29,9 @@ test('after an aborted upgrade, status names the unchanged nodes, and advises th
 test('the repair of a machine is left to the operator, and the next command only reads', async () => {
   const scenario = new Scenario({ seed: 1, nodes: 3, strategy: 'replace-root-volume' });
   await scenario.runOnce(await scenario.mustPlan('upgrade', '2'));
-  expect(await advise(scenario)).toEqual({});
-  breakNode(scenario, 'kv-2', 'terminated');
+  expect(await advise(scenario)).toEqual({ repair: { out: [], problems: [] } });
+  breakNode(scenario, 'kv-2', 'stopped');
   const { repair } = await advise(scenario);
-  expect(repair?.problems).toEqual([expect.stringMatching(/^Decide how to repair kv-2,/)]);
-  expect(repair?.next?.text).toMatch(/ logs .*kv-2/);
+  expect(repair.problems).toEqual([expect.stringMatching(/^Decide how to repair kv-2,/)]);
+  expect(repair.next?.text).toMatch(/ logs .*kv-2/);
 });

@@ -1,39 +1,93 @@
-import { diagnose } from '@moult/rolling-upgrade';
-import { listProblems, type Observation, type Progress } from '@moult/rolling-upgrade/internal';
+import {
+  awaitsStart,
+  listProblems,
+  type Observation,
+  type ObservedInstance,
+  type Plan,
+  type Progress,
+} from '@moult/rolling-upgrade/internal';
 import type { CommandHints } from '../messages/command-hints.js';
 import type { Differences, NodeAdvice, RepairAdvice } from '../rollout/managed-cluster.js';
 
-/** The advice of `status` on the members of an adopted cluster. Pure. */
-export function adviseOnAdopted(
-  hints: CommandHints,
-  progress: Progress,
-  seen: Observation,
-): Partial<NodeAdvice> {
+/** The advice on the members of an adopted cluster. Pure. */
+export function adviseOnAdopted(hints: CommandHints, progress: Progress, seen: Observation): NodeAdvice {
   const repair = findRepair(hints, progress, seen);
   const differences = findDifferences(hints, progress);
-  return { ...(repair && { repair }), ...(differences && { differences }) };
+  return { repair, ...(differences && { differences }) };
 }
 
-/** The nodes that an aborted run has left out have that run's own recovery. The machine of any other is the operator's to repair. */
-function findRepair(
-  hints: CommandHints,
-  { plan, phase }: Progress,
-  seen: Observation,
-): RepairAdvice | undefined {
-  if (plan !== null && phase.kind === 'finished' && phase.left.length > 0) {
-    const { out, unreachable } = diagnose(plan, seen);
-    return unreachable && { out: [...new Set([...phase.left, ...out])], unreachable, problems: [] };
-  }
-  const out = seen.service.members.flatMap((member) => (listProblems(member).length > 0 ? member.node : []));
-  // A halted run may be resumed once its members are healthy again.
-  if (out[0] === undefined) return phase.kind === 'halted' ? { out, problems: [] } : undefined;
+function findRepair(hints: CommandHints, progress: Progress, seen: Observation): RepairAdvice {
+  const { plan, phase } = progress;
+  const unhealthy = seen.service.members.flatMap((member) =>
+    listProblems(member).length > 0 ? member.node : [],
+  );
+  const isOver = plan === null || phase.kind === 'finished';
+  const left = phase.kind === 'finished' ? phase.left : [];
+  const terminated = unhealthy.filter((node) => isTerminated(findInstance(seen, node)));
+  const broken = unhealthy.filter((node) => needsOwner(progress, seen, node));
+  // A node that the run has left unverified needs that run's recovery even if it is healthy.
+  const out = isOver
+    ? [...new Set([...left, ...unhealthy])]
+    : unhealthy.filter((node) => broken.includes(node) || !awaitsStart({ plan, progress }, node));
+  if (terminated.length > 0)
+    return { out, failed: terminated, ...adviseOnTerminated(hints, terminated, isOver) };
+  if (broken[0] === undefined) return { out, problems: [] };
   return {
     out,
     problems: [
-      `Decide how to repair ${out.join(', ')}, because Moult replaces no instance of an adopted cluster.`,
+      `Decide how to repair ${broken.join(', ')}, because Moult replaces no instance of an adopted cluster.`,
     ],
-    next: hints.other('logs', `${out[0]} --since 15m`),
+    next: hints.other('logs', `${broken[0]} --since 15m`),
+    cure: 'in-place',
+    comesFirst: true,
   };
+}
+
+/** A cluster can be adopted again only once its run has ended. */
+function adviseOnTerminated(
+  hints: CommandHints,
+  nodes: readonly string[],
+  isOver: boolean,
+): Omit<RepairAdvice, 'out'> {
+  const cause = `The instance of ${nodes.join(', ')} was terminated, and Moult replaces no instance of an adopted cluster.`;
+  if (!isOver) return { problems: [cause] };
+  const decision = 'Decide how to replace it, and then adopt the cluster again.';
+  return { problems: [`${cause} ${decision}`], next: hints.other('status'), comesFirst: true };
+}
+
+/** Whether EC2 lists an instance as terminated, or on its way there. Pure. */
+export function isTerminated(instance: ObservedInstance | undefined): boolean {
+  return instance?.state === 'shutting-down' || instance?.state === 'terminated';
+}
+
+function findInstance({ cloud }: Observation, node: string): ObservedInstance | undefined {
+  return cloud.instances.find((one) => one.node === node);
+}
+
+/** Whether only the cluster's owner can cure an unhealthy member, because neither the last run nor its rollback would. */
+function needsOwner(progress: Progress, seen: Observation, node: string): boolean {
+  const { plan, phase, subjects } = progress;
+  if (plan === null || findInstance(seen, node)?.state !== 'running') return true;
+  const stage = subjects[node]?.stage ?? 'before';
+  if (stage === 'out') return hasFailedInRun({ plan, progress }, seen, node);
+  const isAwaitingRepair = plan.moves.some((move) => move.node === node && move.place === 'unhealthy');
+  return !(stage === 'before' && isAwaitingRepair && phase.kind !== 'finished');
+}
+
+/** Whether a node that the run has taken down has a failure that neither its start nor its old root volume would cure. */
+function hasFailedInRun(
+  run: { readonly plan: Plan; readonly progress: Progress },
+  seen: Observation,
+  node: string,
+): boolean {
+  const { phase, subjects } = run.progress;
+  // The node may still be booting or starting, which a resumed run finds out.
+  if (phase.kind !== 'halted' && phase.kind !== 'finished') return false;
+  const isOnNewImage = run.plan.intent === 'upgrade' && subjects[node]?.root?.course === 'forth';
+  const guest = seen.guests.find(({ instance }) => instance === findInstance(seen, node)?.id);
+  // After an aborted upgrade, a rollback is the remedy for an image that does not boot.
+  if (guest?.answer.kind !== 'answered') return !(isOnNewImage && phase.kind === 'finished');
+  return !isOnNewImage && !awaitsStart(run, node);
 }
 
 /** The journal shows which nodes have the new root volume, because two images may have the same service version. */

@@ -12,6 +12,8 @@ import { settleLocalSnapshots } from '../rollout/local-snapshots.js';
 import type { Deployment, Target } from '../rollout/managed-cluster.js';
 import { neededMs, observeUntilHealthy } from '../rollout/observe-until-healthy.js';
 import { adviseIfBlocked } from '../rollout/recovery-command.js';
+import { observeCurrentRun } from '../state/current-run.js';
+import { adviseOnAdopted } from './adopted-advice.js';
 import { refuseWithoutOldRoot, type RolloutTarget } from './choose-image.js';
 import type { Account } from './cluster/account.js';
 import type { AdoptedCluster } from './cluster/record.js';
@@ -25,6 +27,7 @@ import { loadKnownRoots } from './remembered-roots.js';
 import { restoreLines, rollbackCautions } from './rollback-limits.js';
 import { findingLines, obstacleReasons } from './survey/finding.js';
 import { areAllNodesBack, suspendingBeforeStop, withGroupsSuspended } from './suspended-groups.js';
+import { runRecordsOf } from './with-adopted-lease.js';
 
 /** An adopted cluster with open connections, and its AWS account. */
 export interface AdoptedSession {
@@ -136,6 +139,12 @@ export function adoptedDeployment(session: AdoptedSession): Deployment {
     recheck: (plan) =>
       Promise.resolve({ target: adoptedTarget(session, plan, plan.settings), pending: null }),
     finish: (_, last) => pruneAdopted(account, cluster, knownRoots(last.progress)),
+    adviseOnNodes: async (seen) =>
+      adviseOnAdopted(
+        account.hints,
+        (await observeCurrentRun(runRecordsOf(account, cluster))).progress,
+        seen,
+      ),
     report: {
       folder: join(account.folder, cluster.name),
       ec2: account.clients.ec2Reads,

@@ -1,13 +1,14 @@
 import type { ObservationPorts, Progress } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { type CommandHints, reasonPlaceholder } from '../messages/command-hints.js';
+import { isTerminated } from './adopted-advice.js';
 
 /**
  * Refuses to abort a halted run while a member is stopped and its old root volume, which a rollback needs, has no snapshot yet.
  * @throws {CommandFailed} (4) that names such nodes, and how they come back.
  */
 export async function refuseStranded(
-  observation: Pick<ObservationPorts, 'driver'>,
+  observation: Pick<ObservationPorts, 'driver' | 'eyes'>,
   progress: Progress,
   hints: CommandHints,
 ): Promise<void> {
@@ -15,7 +16,12 @@ export async function refuseStranded(
   const names = progress.phase.kind === 'halted' ? strandedNodes(progress) : [];
   if (names.length === 0) return;
   // Queries the members, because an operator may have restarted a stopped one by hand.
-  const { members } = await observation.driver.look(names);
+  const [{ members }, { instances }] = await Promise.all([
+    observation.driver.look(names),
+    observation.eyes.cloud(progress.plan?.cluster ?? '', []),
+  ]);
+  // A resumed run would halt again at any terminated instance, so only an abort can end it.
+  if (instances.some(isTerminated)) return;
   const stopped = members.flatMap(({ node, answer }) =>
     answer.kind === 'answered' && answer.healthy ? [] : [node],
   );

@@ -25,6 +25,12 @@ test.each([
   'leader passwords running at passwords 1, kv-2 crash-looping',
   'leader finalization running at finalize 1, kv-2 terminated',
   'leader restore running at load 1, kv-1 crash-looping',
+  'adopted upgrade running at take-down 2, kv-1 crash-looping',
+  'adopted upgrade running at take-down 2, kv-2 stopped',
+  'adopted upgrade halted at take-down 2, kv-1 stopped',
+  'adopted upgrade halted at take-down 1, kv-1 crash-looping',
+  'adopted upgrade running at replace-root 1, kv-1 terminated',
+  'adopted rollback running at hand-over 3, kv-2 lost with the majority',
 ])('the net holds for %s', async (title) => {
   const found = listNetCases().filter((one) => one.title === title);
   expect(found).toHaveLength(1);

@@ -238,8 +238,8 @@ export interface Deployment {
   recheck(plan: Plan): Promise<{ readonly target: Target; readonly pending: readonly string[] | null }>;
   /** Performs the final steps after a completed run, such as enabling authentication or pruning snapshots. */
   finish(plan: Plan, last: ObservedRun): Promise<void>;
-  /** Returns the advice that an observation calls for. Omit if Moult does not repair these nodes. */
-  adviseOnNodes?(seen: Observation): Promise<NodeAdvice>;
+  /** Returns the advice that an observation calls for. */
+  adviseOnNodes(seen: Observation): Promise<NodeAdvice>;
   readonly report: ReportSource;
   readonly roleNames?: RoleNames;
 }

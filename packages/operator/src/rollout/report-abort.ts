@@ -39,7 +39,7 @@ export async function explainAbort(
   if (known === null) return { stop: createRunStop(runner, end, status) };
   const [after, last] = known;
   const { repair, differences } =
-    (await deployment.adviseOnNodes?.(after).catch(() => null)) ?? diagnoseNodes(plan, last.progress, after);
+    (await deployment.adviseOnNodes(after).catch(() => null)) ?? diagnoseNodes(plan, last.progress, after);
   const unhealthy = repair.out.filter((node) =>
     after.service.members.some((one) => one.node === node && listProblems(one).length > 0),
   );
@@ -60,7 +60,7 @@ export async function explainAbort(
   return { stop: new CommandStopped('needs-operator', outcome), after };
 }
 
-/** The findings on nodes that Moult does not repair. One that the run has left unverified needs its recovery even if it is healthy. */
+/** The findings if the advice cannot be read. A node that the run has left unverified needs its recovery even if it is healthy. */
 function diagnoseNodes(plan: Plan, progress: Progress, seen: Observation): NodeAdvice {
   const nodes = plan.nodes.slice(0, plan.resize && countNodesAfter(plan, progress));
   const { out, unreachable } = diagnose({ ...plan, nodes }, seen);

@@ -66,8 +66,7 @@ function addAdvice(halt: Halt, { lines, next }: Outcome): Halt {
 
 async function observeCauses(
   deployment: Deployment,
-): Promise<{ readonly causes: readonly string[]; readonly repair: RepairAdvice } | null> {
-  if (deployment.adviseOnNodes === undefined) return null;
+): Promise<{ readonly causes: readonly string[]; readonly repair: RepairAdvice }> {
   const seen = await deployment.report.observe();
   return { causes: describeCauses(seen), repair: (await deployment.adviseOnNodes(seen)).repair };
 }

@@ -7,13 +7,14 @@ import { journalOf } from '../state/current-run.js';
 import type { ManagedCluster } from '../rollout/managed-cluster.js';
 import { adoptedAccount } from './adopted-account.js';
 import type { AwsAnswers } from './aws-clients.js';
-import { recordedSession } from './recorded-session.js';
+import { type RecordedSession, recordedSession } from './recorded-session.js';
 import { instances } from './test-session.js';
 
 /** A simulated adopted cluster. */
 export interface AdoptedScenario {
   readonly scenario: Scenario;
   readonly session: AdoptedSession;
+  readonly store: RecordedSession['store'];
   /** The lines that commands printed. */
   readonly lines: readonly string[];
   /** The instances whose service a run has stopped. */
@@ -31,12 +32,13 @@ export async function adoptedScenario(userData: string, answers: AwsAnswers = {}
     mount: { at: '/srv/kv' },
   }));
   const Instances = nodes.map(({ instance }) => ({ ...instances[0], InstanceId: instance }));
-  const { clients, folder } = recordedSession({
+  const { session, store } = recordedSession({
     DescribeInstancesCommand: { Reservations: [{ Instances }] },
     DescribeInstanceAttributeCommand: { UserData: { Value: btoa(userData) } },
     DescribeImagesCommand: {},
     ...answers,
-  }).session;
+  });
+  const { clients, folder } = session;
   // The clock must advance, because the names of two runs in one second differ only in a short random suffix.
   const now = (): Date => new Date(scenario.world.time.now);
   const account = { ...adoptedAccount(), clients, folder, now };
@@ -58,6 +60,7 @@ export async function adoptedScenario(userData: string, answers: AwsAnswers = {}
   return {
     scenario,
     session: { account, cluster, opened } as unknown as AdoptedSession,
+    store,
     lines: account.lines,
     stopped,
   };

@@ -30,7 +30,7 @@ import { inspectUnits } from './simulated-units.js';
 import { description, instances } from './test-session.js';
 
 /** Several times the calls of the longest command. Vitest's timeout cannot stop a simulation, which never yields to a timer. */
-const maxCalls = 4_000;
+export const maxCalls = 4_000;
 
 /** Short bake times and deadlines, because a step that waits in vain polls until its deadline. */
 export const simulatedSettings: NonNullable<Config['settings']> = {

@@ -160,11 +160,6 @@ export class SimulatedOperator {
     this.#interrupt.abort(CommandFailed.of('interrupted', 130, 'Interrupted.'));
   }
 
-  /** Ends the current command as SIGKILL does: it releases no lease. Its exit code is 137. */
-  kill(): void {
-    this.account.hands.nextCall = 'killed';
-  }
-
   /** Runs a command line without the program and the environment, such as `replace kv-1 --rebuild`. */
   async run(line: string): Promise<CommandEnd> {
     const [name = '', ...args] = line.split(' ');
@@ -263,7 +258,8 @@ function findPrintedStep(lines: readonly string[]): Pick<NextStep, 'args' | 'com
   return { text, command, args: args?.match(/[^ "]+/g) ?? [] };
 }
 
-function formatStep(step: Pick<NextStep, 'args' | 'command' | 'text'> | null): string | null {
+/** Turns an advised step into the command line that a simulated operator runs. */
+export function formatStep(step: Pick<NextStep, 'args' | 'command' | 'text'> | null): string | null {
   if (step === null) return null;
   const args = step.args.filter((one) => !/^(--because|--no-writes$|…$)/.test(one));
   return step.command === null ? step.text : [step.command, ...args].join(' ');

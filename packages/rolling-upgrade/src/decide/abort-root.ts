@@ -1,5 +1,6 @@
 import { attemptOf, hasPassed, subjectOf } from '../journal/progress.js';
 import { notYet } from '../journal/verdict.js';
+import { findFailure } from '../model/failures.js';
 import { answerOf, isHealthyVoter } from '../model/health.js';
 import type { Decided, Decision, Watch } from './decision.js';
 import { downgradeRefusal } from './downgrade.js';
@@ -89,7 +90,10 @@ function nodeBeingReplaced(situation: Situation): NodeSite | null {
     const { stage, root, steps } = subjectOf(progress, node);
     return stage === 'out' && place !== 'unhealthy' && root?.course === 'forth' && 'replace-root' in steps;
   });
-  return move === undefined ? null : nodeSite(situation, move);
+  if (move === undefined) return null;
+  // EC2 replaces the root volume only of an instance that runs.
+  const isOff = findFailure(situation.observation, move.node)?.kind.startsWith('instance-') === true;
+  return isOff ? null : nodeSite(situation, move);
 }
 
 function reopening(here: NodeSite): Decision {

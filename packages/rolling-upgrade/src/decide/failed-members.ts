@@ -14,8 +14,8 @@ import { excused, expectedMembers, moveOf, replacementOf, type Situation, unfini
 
 type Run = Pick<Situation, 'plan' | 'progress'>;
 
-/** Whether the run has stopped a node's member, or will create it, and has not started it yet. */
-function awaitsStart(run: Run, node: string): boolean {
+/** Whether the run has stopped a node's member, or will create it, and has not started it yet. Pure. */
+export function awaitsStart(run: Run, node: string): boolean {
   const { stage, steps } = subjectOf(run.progress, node);
   if (stage === 'before') return run.plan.forms === 'yes' && run.plan.moves.some((one) => one.node === node);
   return stage === 'out' && !['acted', 'passed'].includes(steps['start-service']?.kind ?? '');
@@ -31,12 +31,18 @@ export function listFailedMembers(situation: Situation): readonly MemberFailure[
   // A member that an operator has just repaired may still report its old problem.
   const isJustCured = observation.at - (progress.curedAt ?? -Infinity) < afterResumeMs;
   const failures = expectedMembers(situation).flatMap((node) => {
-    if (isHealthyVoter(observation, node, plan.settings.freshMs) || awaitsStart(situation, node)) return [];
+    if (isHealthyVoter(observation, node, plan.settings.freshMs)) return [];
     const failure = findNodeFailure(situation, node);
     if (failure === null || isCuredByRun(situation, failure)) return [];
+    if (awaitsStart(situation, node) && !isMachineLost(situation, failure)) return [];
     return isJustCured && !failure.kind.startsWith('instance-') ? [] : failure;
   });
   return plan.forms === 'yes' ? omitEarlyCrashes(situation, failures) : failures;
+}
+
+/** Whether a node whose instance the run keeps has lost it. Then none of that node's steps can pass. */
+function isMachineLost({ plan }: Run, { kind }: MemberFailure): boolean {
+  return plan.strategy === 'replace-root-volume' && kind.startsWith('instance-');
 }
 
 function findNodeFailure({ plan, progress, observation }: Situation, node: string): MemberFailure | null {
@@ -127,10 +133,11 @@ export function findBlockingFailures(situation: Situation, waiting: Waiting): re
   // The gates of a removal apply only to a voter, and a quorum has yet to say whether the node is one.
   if (waiting.step === 'remove-member' && isListed(situation, waiting.subject) === 'unknown') return [];
   const exempt = excused(situation);
-  return failures.filter(({ node }) =>
-    node === waiting.subject
-      ? needsOwnMember(situation, waiting)
-      : !exempt.has(node) && waiting.open.some(({ on }) => on !== 'service-runs' && memberGates.has(on)),
+  return failures.filter((failure) =>
+    failure.node === waiting.subject
+      ? isMachineLost(situation, failure) || needsOwnMember(situation, waiting)
+      : !exempt.has(failure.node) &&
+        waiting.open.some(({ on }) => on !== 'service-runs' && memberGates.has(on)),
   );
 }
 

@@ -99,11 +99,12 @@ function stageAfterReopening({ stage, root, steps }: SubjectProgress, step: Step
 }
 
 /**
- * When a rolled-back node is tried again, every step gets a new attempt number. With the old idempotency tokens, the cloud would return the
- * old snapshots and task.
+ * When a rolled-back node is tried again, or a member is stopped again, every step gets a new attempt number. With the old idempotency
+ * tokens, the cloud would return the old snapshots and task.
  */
 function nextAttempts(subject: SubjectProgress, step: StepName): SubjectProgress['attempts'] {
-  if (step !== 'save-snapshot' || subject.root?.course !== 'anew') return {};
+  const isTriedAgain = step === 'save-snapshot' && subject.root?.course === 'anew';
+  if (!isTriedAgain && step !== 'take-down') return {};
   const names = Object.keys(subject.steps) as StepName[];
   return Object.fromEntries(names.map((name) => [name, attemptOf(subject, name) + 1]));
 }

@@ -216,3 +216,18 @@ test('a node that its peers still report as stale blocks a resume, unless the ru
   expect(selectBlockingNodes({ plan, progress }, ['kv-1'], [])).toEqual(['kv-1']);
   expect(selectBlockingNodes({ plan: rebuilding, progress }, ['kv-1'], [])).toEqual([]);
 });
+
+test('a member that was started again before its root volume is replaced is stopped and snapshotted again', async () => {
+  const scenario = new Scenario({ seed: 1, nodes: 3, strategy: 'replace-root-volume' });
+  const { world } = scenario;
+  const [plan, hands] = [await scenario.mustPlan('upgrade', '2'), scenario.hands()];
+  await scenario.runOnce(
+    plan,
+    hands,
+    whenStarted('replace-root', () => (hands.wish = 'now')),
+  );
+  for (const machine of world.cloud.machines.values()) if (machine.node === 'kv-1') world.boot(machine);
+  expect(await scenario.runOnce(null)).toMatchObject({ outcome: 'done' });
+  expect(world.cloud.snapshots.filter(({ volume }) => volume === 'vol-1')).toHaveLength(2);
+  expect(world.effects.get('snapshot-root')).toBe(4);
+});

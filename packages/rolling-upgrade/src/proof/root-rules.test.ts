@@ -87,7 +87,10 @@ describe('before a root volume is replaced', () => {
 
   test('the service must be stopped', async () => {
     const here = await at('replace-root');
-    expect(here.decide((seen) => guest(seen, (answer) => (answer.service = 'running'))).kind).toBe('wait');
+    expect(here.decide((seen) => guest(seen, (answer) => (answer.service = 'running')))).toMatchObject({
+      kind: 'reopen',
+      step: 'take-down',
+    });
   });
 });
 

@@ -120,6 +120,13 @@ export class World {
     for (const machine of this.cloud.machines.values()) if (machine.node === node) machine.lost = false;
   }
 
+  /** Starts a stopped instance, or reboots a running one, without any delay. */
+  boot(machine: Machine): void {
+    machine.state = 'running';
+    this.cloud.show(machine);
+    this.#comeUp(machine);
+  }
+
   /** Performs an effect immediately. */
   carryOut(effect: Effect, call: Pick<Call, 'token'>): Outcome {
     this.effects.set(effect.kind, (this.effects.get(effect.kind) ?? 0) + 1);

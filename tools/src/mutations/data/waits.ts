@@ -30,6 +30,18 @@ export const waitInvariants: readonly DataInvariant[] = [
         'false &&',
         'needs the quorum',
       ),
+      inOperator('adopted/refuse-stranded')(
+        'a terminated instance allows an abort',
+        'instances.some(isTerminated)',
+        'false',
+        'the net holds',
+      ),
+      inEngine('journal/step-transitions')(
+        'a second stop takes new snapshots',
+        " && step !== 'take-down'",
+        '',
+        'snapshotted again',
+      ),
       target(
         `${operator}/rollout/diagnosis/member-inspector.ts`,
         `${operator}/rollout/diagnosis/member-inspector`,

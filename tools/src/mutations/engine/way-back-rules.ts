@@ -40,8 +40,8 @@ export const wayBackRules: readonly Mutation[] = [
   {
     rule: 'resuming from a pause tolerates no restart loop',
     file: 'decide/gates/service-crash.ts',
-    find: 'progress.fixedAt',
-    put: 'progress.resumedAt',
+    find: 'fixedAt = -Infinity, curedAt }',
+    put: 'resumedAt: fixedAt = -Infinity, curedAt = fixedAt }',
     test: [tests, 'halts at once after a pause, which is not a fix'],
   },
   {

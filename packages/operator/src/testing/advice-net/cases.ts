@@ -1,6 +1,6 @@
 import { prng } from '@moult/rolling-upgrade/simulator';
 import { netFaults } from './faults.js';
-import { netOperations, type Point } from './operations.js';
+import { adoptedPoints, netOperations, type Point } from './operations.js';
 
 /** The state of the operation when the fault strikes. An operation that cannot be paused is interrupted instead. */
 const states = ['running', 'paused', 'halted', 'killed'] as const;
@@ -8,25 +8,42 @@ const states = ['running', 'paused', 'halted', 'killed'] as const;
 /** One combination of the net. */
 export interface NetCase extends Point {
   readonly title: string;
-  readonly service: 'leader' | 'leaderless';
+  readonly service: 'adopted' | 'leader' | 'leaderless';
   readonly operation: string;
   readonly state: (typeof states)[number];
   readonly fault: string;
   readonly node: string;
 }
 
-/**
- * Lists every combination. Each fault strikes every node, which covers the leader, a finished node, the current one and a waiting one. The
- * simulator can neither resize a leaderless cluster nor back it up, which a finalization and a restore need.
- */
+/** Lists every combination. Each fault strikes every node, which covers the leader, a finished node, the current one and a waiting one. */
 export function listNetCases(): readonly NetCase[] {
+  return [...listCreatedCases(), ...listAdoptedCases()];
+}
+
+function listStrikes(nodes: readonly string[]): readonly Pick<NetCase, 'fault' | 'node'>[] {
+  return Object.keys(netFaults).flatMap((fault) => nodes.map((node) => ({ fault, node })));
+}
+
+function listAdoptedCases(): readonly NetCase[] {
+  const moments = states.flatMap((state) => adoptedPoints.map((point) => ({ state, ...point })));
+  return ['upgrade', 'rollback'].flatMap((operation) =>
+    moments.flatMap((moment) =>
+      listStrikes(['kv-1', 'kv-2', 'kv-3']).map((strike) =>
+        addTitle({ service: 'adopted', operation, ...moment, ...strike }),
+      ),
+    ),
+  );
+}
+
+/** The simulator can neither resize a leaderless cluster nor back it up, which a finalization and a restore need. */
+function listCreatedCases(): readonly NetCase[] {
   return Object.entries(netOperations).flatMap(([operation, { sizes, points, hasOwnSteps }]) => {
     const services =
       sizes === undefined && !['finalization', 'restore'].includes(operation)
         ? (['leader', 'leaderless'] as const)
         : (['leader'] as const);
     const nodes = sizes === undefined ? ['kv-1', 'kv-2', 'kv-3'] : ['kv-1', 'kv-3', 'kv-4', 'kv-5'];
-    const strikes = Object.keys(netFaults).flatMap((fault) => nodes.map((node) => ({ fault, node })));
+    const strikes = listStrikes(nodes);
     const moments = states
       .filter((state) => state !== 'halted' || hasOwnSteps !== true)
       .flatMap((state) => points.map((point) => ({ state, ...point })));

@@ -42,6 +42,13 @@ const rolling = [
   ...at(3, ['hand-over', 'start-service', 'retire-old']),
 ];
 
+/** The points of an adopted cluster's upgrade and rollback. */
+export const adoptedPoints: readonly Point[] = [
+  ...at(1, ['set-guard', 'take-down', 'replace-root']),
+  ...at(2, ['save-snapshot', 'hand-over', 'take-down', 'snapshot-volume', 'replace-root', 'prove']),
+  ...at(3, ['hand-over', 'replace-root']),
+];
+
 const once = at(1, ['set-guard', ...replacing]);
 
 function edit(changes: Parameters<SimulatedOperator['edit']>[0]): NetOperation['prepare'] {

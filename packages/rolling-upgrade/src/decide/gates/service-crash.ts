@@ -14,13 +14,18 @@ export const afterResumeMs = 60_000;
  * new cluster may restart until their peers exist.
  */
 export function serviceCrash(here: NodeSite): Verdict | null {
-  const { plan, progress, subject, replacement, move, observation } = here;
+  const { plan, progress, subject, replacement, move } = here;
   const crash = guestOf(here, replacement ?? move.from)?.crash;
   if (crash === undefined) return null;
-  const start = subjectOf(progress, subject).steps['start-service']?.kind;
-  const wasStarted = start === 'acted' || start === 'passed';
-  const isJustResumed = observation.at - (progress.fixedAt ?? -Infinity) < afterResumeMs;
-  return crash.kind === 'failed' && wasStarted && !isJustResumed && plan.forms === 'no'
+  const start = subjectOf(progress, subject).steps['start-service'];
+  const isFinal = (start?.kind === 'acted' || start?.kind === 'passed') && !mayPrecedeFix(here, start.at);
+  return crash.kind === 'failed' && isFinal && plan.forms === 'no'
     ? no('service-runs', `the service keeps failing: ${crash.log}`)
     : notYet('service-runs', `the service has exited: ${crash.log}`);
+}
+
+/** Whether a crash may be from before the operator's fix. It cannot be if the run had halted for another cause, and started the service later. */
+function mayPrecedeFix({ progress, observation }: NodeSite, startedAt: number): boolean {
+  const { fixedAt = -Infinity, curedAt } = progress;
+  return observation.at - fixedAt < afterResumeMs && (curedAt === fixedAt || startedAt <= fixedAt);
 }

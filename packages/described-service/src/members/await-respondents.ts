@@ -1,11 +1,13 @@
 import { quorumOf } from '@moult/rolling-upgrade/internal';
-import { isSteady, type Respondent } from './collect.js';
+import { type Description, sections } from '../format/description.js';
+import { isSteady, listRecipients, type Respondent } from './collect.js';
 
 /**
  * Waits for the replies to the plain status calls, and returns the members that have given theirs, in the order of `reaching`. After
- * `patienceMs`, a steady majority is enough. Otherwise, one member that hangs would leave no time for the further calls to the others.
+ * `patienceMs`, it goes on without the rest if it can. Otherwise, one member that hangs would leave no time for the further calls.
  */
 export async function awaitRespondents(
+  description: Description,
   reaching: readonly Promise<Respondent | { readonly node: string }>[],
   patienceMs: number,
 ): Promise<readonly Respondent[]> {
@@ -17,10 +19,22 @@ export async function awaitRespondents(
       if ('member' in one) arrived.set(at, one);
     }),
   );
-  const { promise: majority, resolve } = Promise.withResolvers<undefined>();
+  const { promise: enough, resolve } = Promise.withResolvers<undefined>();
   const timer = setTimeout(() => {
-    if (list().filter(isSteady).length >= quorumOf(reaching.length)) resolve(undefined);
+    if (areEnough(description, list(), reaching.length)) resolve(undefined);
   }, patienceMs);
-  await Promise.race([all, majority]).finally(() => clearTimeout(timer));
+  await Promise.race([all, enough]).finally(() => clearTimeout(timer));
   return list();
+}
+
+/** Whether a majority of all `count` members is steady, and every shared call has a recipient. */
+function areEnough(description: Description, respondents: readonly Respondent[], count: number): boolean {
+  const steady = respondents.filter(isSteady);
+  const calls = [description.ask, ...sections.map((section) => description[section]?.ask ?? {})].flatMap(
+    (queries) => Object.values(queries),
+  );
+  return (
+    steady.length >= quorumOf(count) &&
+    calls.every((call) => call.shared !== true || listRecipients(call, steady).length > 0)
+  );
 }

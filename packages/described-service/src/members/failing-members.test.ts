@@ -2,10 +2,13 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
 import { rulesOf } from '../rules.js';
 import { describedService } from '../service.js';
 import { described, ledger, LedgerCluster, nodes } from '../test-support/ledger.js';
+import { awaitRespondents } from './await-respondents.js';
+import type { Respondent } from './collect.js';
 
 async function observe(cluster: LedgerCluster, changes: Record<string, unknown> = {}) {
   const loaded = described(changes);
@@ -53,9 +56,20 @@ test('a shared call does not wait for a member whose plain call hangs', async ()
   const script = '[ $0 != 10.0.0.1 ] || until [ -e $1 ]; do sleep 0.1; done';
   const own = { run: ['sh', '-c', script, '{address}', asked], as: 'text' };
   const all = { run: ['touch', asked], as: 'text', shared: true };
-  expect(await observe(cluster, { ask: { ...ledger.ask, own, all } })).toMatchObject(
+  expect(await observe(cluster, { timeout: '10s', ask: { ...ledger.ask, own, all } })).toMatchObject(
     nodes.map(() => ({ healthy: true })),
   );
+});
+
+test('a shared call waits for a slow member if it may go to no other', async () => {
+  const all = { run: ['true'], as: 'text', shared: true, when: "address == '10.0.0.1'" };
+  const { description } = described({ ask: { ...ledger.ask, all } });
+  const reach = async (address: string, ms: number) => {
+    await sleep(ms);
+    return { member: { values: new Map([['address', address]]) }, replies: [] } as unknown as Respondent;
+  };
+  const reaching = [reach('10.0.0.1', 100), reach('10.0.0.2', 0), reach('10.0.0.3', 0)];
+  expect(await awaitRespondents(description, reaching, 20)).toHaveLength(3);
 });
 
 const create = {

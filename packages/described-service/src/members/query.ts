@@ -125,7 +125,7 @@ async function queryEach(
   focus: ObservationFocus | undefined,
 ): Promise<readonly Queried[]> {
   const reaching = nodes.map((node) => reachMember(context, node));
-  const early = await awaitRespondents(reaching, queryLimits(context).deadlineMs / 2);
+  const early = await awaitRespondents(context.description, reaching, queryLimits(context).deadlineMs / 2);
   // A member that is stopping or starting has the least reliable view of the cluster, so it gets a shared call last.
   const busy = [...(focus?.stopping ?? []), ...(focus?.returning ?? [])];
   const rank = ({ member }: Respondent): number => Number(busy.includes(member.node));

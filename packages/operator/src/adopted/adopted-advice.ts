@@ -23,15 +23,19 @@ function findRepair(hints: CommandHints, progress: Progress, seen: Observation):
   );
   const isOver = plan === null || phase.kind === 'finished';
   const left = phase.kind === 'finished' ? phase.left : [];
-  const terminated = unhealthy.filter((node) => isTerminated(findInstance(seen, node)));
+  const terminated = unhealthy.filter((node) => isGone(seen.cloud.instances, node));
   const broken = unhealthy.filter((node) => needsOwner(progress, seen, node));
   // A node that the run has left unverified needs that run's recovery even if it is healthy.
   const out = isOver
     ? [...new Set([...left, ...unhealthy])]
-    : unhealthy.filter((node) => broken.includes(node) || !awaitsStart({ plan, progress }, node));
+    : unhealthy.filter((node) => isSilent(seen, node) || !awaitsStart({ plan, progress }, node));
   if (terminated.length > 0)
     return { out, failed: terminated, ...adviseOnTerminated(hints, terminated, isOver) };
-  if (broken[0] === undefined) return { out, problems: [] };
+  const silentInstances = out.flatMap((node) =>
+    isSilent(seen, node) ? (findInstance(seen, node)?.id ?? []) : [],
+  );
+  if (broken[0] === undefined)
+    return { out, problems: [], ...(silentInstances.length > 0 && { silentInstances }) };
   return {
     out,
     problems: [
@@ -49,15 +53,15 @@ function adviseOnTerminated(
   nodes: readonly string[],
   isOver: boolean,
 ): Omit<RepairAdvice, 'out'> {
-  const cause = `The instance of ${nodes.join(', ')} was terminated, and Moult replaces no instance of an adopted cluster.`;
+  const cause = `EC2 lists no living instance of ${nodes.join(', ')}, and Moult replaces no instance of an adopted cluster.`;
   if (!isOver) return { problems: [cause] };
   const decision = 'Decide how to replace it, and then adopt the cluster again.';
   return { problems: [`${cause} ${decision}`], next: hints.other('status'), comesFirst: true };
 }
 
-/** Whether EC2 lists an instance as terminated, or on its way there. Pure. */
-export function isTerminated(instance: ObservedInstance | undefined): boolean {
-  return instance?.state === 'shutting-down' || instance?.state === 'terminated';
+/** Whether a node's instance is terminated. EC2 lists it for only an hour after that, so one that is missing counts too. Pure. */
+export function isGone(instances: readonly ObservedInstance[], node: string): boolean {
+  return instances.every((one) => one.node !== node || ['shutting-down', 'terminated'].includes(one.state));
 }
 
 function findInstance({ cloud }: Observation, node: string): ObservedInstance | undefined {
@@ -84,10 +88,12 @@ function hasFailedInRun(
   // The node may still be booting or starting, which a resumed run finds out.
   if (phase.kind !== 'halted' && phase.kind !== 'finished') return false;
   const isOnNewImage = run.plan.intent === 'upgrade' && subjects[node]?.root?.course === 'forth';
-  const guest = seen.guests.find(({ instance }) => instance === findInstance(seen, node)?.id);
-  // After an aborted upgrade, a rollback is the remedy for an image that does not boot.
-  if (guest?.answer.kind !== 'answered') return !(isOnNewImage && phase.kind === 'finished');
-  return !isOnNewImage && !awaitsStart(run, node);
+  return !isOnNewImage && (isSilent(seen, node) || !awaitsStart(run, node));
+}
+
+function isSilent(seen: Observation, node: string): boolean {
+  const id = findInstance(seen, node)?.id;
+  return !seen.guests.some(({ instance, answer }) => instance === id && answer.kind === 'answered');
 }
 
 /** The journal shows which nodes have the new root volume, because two images may have the same service version. */

@@ -1,7 +1,7 @@
 import type { ObservationPorts, Progress } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { type CommandHints, reasonPlaceholder } from '../messages/command-hints.js';
-import { isTerminated } from './adopted-advice.js';
+import { isGone } from './adopted-advice.js';
 
 /**
  * Refuses to abort a halted run while a member is stopped and its old root volume, which a rollback needs, has no snapshot yet.
@@ -18,12 +18,11 @@ export async function refuseStranded(
   // Queries the members, because an operator may have restarted a stopped one by hand.
   const [{ members }, { instances }] = await Promise.all([
     observation.driver.look(names),
-    observation.eyes.cloud(progress.plan?.cluster ?? '', []),
+    observation.eyes.cloud(progress.plan?.cluster ?? '', [], names),
   ]);
-  // A resumed run would halt again at any terminated instance, so only an abort can end it.
-  if (instances.some(isTerminated)) return;
+  // No resume brings an instance back that is gone, so only an abort can end its run.
   const stopped = members.flatMap(({ node, answer }) =>
-    answer.kind === 'answered' && answer.healthy ? [] : [node],
+    answer.kind === 'answered' || isGone(instances, node) ? [] : [node],
   );
   if (stopped.length === 0) return;
   throw CommandFailed.of(

@@ -27,6 +27,7 @@ test.each([
   'leader restore running at load 1, kv-1 crash-looping',
   'adopted upgrade running at take-down 2, kv-1 crash-looping',
   'adopted upgrade running at take-down 2, kv-2 stopped',
+  'adopted upgrade halted at take-down 2, kv-2 terminated',
   'adopted upgrade halted at take-down 2, kv-1 stopped',
   'adopted upgrade halted at take-down 1, kv-1 crash-looping',
   'adopted upgrade running at replace-root 1, kv-1 terminated',

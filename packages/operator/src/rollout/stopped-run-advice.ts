@@ -80,7 +80,10 @@ function adviseWithHealthyMembers(
     return { lines: [], ...formatCommands(hints, ['abort', 'resume']) };
   const isCured = isMemberFailure(halt) && !halt.evidence.some(({ on }) => on === 'replacement-lives');
   if (!isCured || commands[0] === 'resume') return null;
-  return { lines: ['Every member is healthy again.'], ...formatCommands(hints, ['resume', 'abort']) };
+  return {
+    lines: ['The failure at which the run has halted is over.'],
+    ...formatCommands(hints, ['resume', 'abort']),
+  };
 }
 
 /** Safety rule: no abort is advised for members that are down or empty because the run has not finished with them. */

@@ -53,9 +53,8 @@ function reopened(
 ): RootProgress | undefined {
   if (fact.retry === 'by-snapshot') return { ...root, plannedVolumeRejected: true };
   if (fact.step === 'replace-root') return backwards(root, fact.because);
-  // The root volume is snapshotted again, because the operator may have repaired something on it.
-  if (fact.step === 'take-down' && root.replaced.length === 0) return undefined;
-  return fact.step === 'save-snapshot' && root.course === 'anew' ? undefined : root;
+  const startsOver = root.course === 'anew' || root.replaced.length === 0;
+  return fact.step === 'save-snapshot' && startsOver ? undefined : root;
 }
 
 /** Starts a rollback. If one is already in progress, its original reason is kept. */

@@ -88,23 +88,24 @@ function phaseAfterReopening({ phase }: Progress, step: StepName): Progress['pha
   return phase.kind === 'aborting' && step === 'replace-root' ? { ...phase, after: null } : phase;
 }
 
-/**
- * A node's stage after one of its steps is reset. A verified node counts as down again, unless the step comes after the health check
- * (`prove`). A node that was rolled back to its old root volume is healthy, and starts over.
- */
-function stageAfterReopening({ stage, root, steps }: SubjectProgress, step: StepName): Stage {
-  const names = Object.keys(steps);
-  if (stage !== 'proven' || names.indexOf(step) > names.indexOf('prove')) return stage;
-  return step === 'save-snapshot' && root?.course === 'anew' ? 'before' : 'out';
+/** Whether a node that was taken down runs on its old root volume again, after a rollback or a start by hand, and begins anew. */
+function startsOver({ steps }: SubjectProgress, step: StepName): boolean {
+  return step === 'save-snapshot' && steps['take-down']?.kind === 'passed';
+}
+
+/** A node's stage after one of its steps is reset. A verified node counts as down again, unless the step comes after the health check (`prove`). */
+function stageAfterReopening(subject: SubjectProgress, step: StepName): Stage {
+  if (startsOver(subject, step)) return 'before';
+  const names = Object.keys(subject.steps);
+  return subject.stage !== 'proven' || names.indexOf(step) > names.indexOf('prove') ? subject.stage : 'out';
 }
 
 /**
- * When a rolled-back node is tried again, or a member is stopped again, every step gets a new attempt number. With the old idempotency
- * tokens, the cloud would return the old snapshots and task.
+ * When a node starts over, every step gets a new attempt number. With the old idempotency tokens, the cloud would return the
+ * old snapshots and task.
  */
 function nextAttempts(subject: SubjectProgress, step: StepName): SubjectProgress['attempts'] {
-  const isTriedAgain = step === 'save-snapshot' && subject.root?.course === 'anew';
-  if (!isTriedAgain && step !== 'take-down') return {};
+  if (!startsOver(subject, step)) return {};
   const names = Object.keys(subject.steps) as StepName[];
   return Object.fromEntries(names.map((name) => [name, attemptOf(subject, name) + 1]));
 }

@@ -89,7 +89,7 @@ describe('before a root volume is replaced', () => {
     const here = await at('replace-root');
     expect(here.decide((seen) => guest(seen, (answer) => (answer.service = 'running')))).toMatchObject({
       kind: 'reopen',
-      step: 'take-down',
+      step: 'save-snapshot',
     });
   });
 });

@@ -32,14 +32,14 @@ export const waitInvariants: readonly DataInvariant[] = [
       ),
       inOperator('adopted/refuse-stranded')(
         'a terminated instance allows an abort',
-        'instances.some(isTerminated)',
+        'isGone(instances, node)',
         'false',
         'the net holds',
       ),
       inEngine('journal/step-transitions')(
         'a second stop takes new snapshots',
-        " && step !== 'take-down'",
-        '',
+        '!startsOver(subject, step)',
+        'true',
         'snapshotted again',
       ),
       target(

@@ -1,5 +1,7 @@
+import type { ClusterConnection } from '@moult/service';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import * as backups from '../../backup/restorable-backups.js';
+import { TimeLimit } from '../../rollout/time-limit.js';
 import { readMonitoring } from './monitoring.js';
 import { ArchiveAccount } from '../../testing/archive-account.js';
 import { type ArchiveState, judgeArchive } from './judge-archive.js';
@@ -106,4 +108,14 @@ test('a short backlog or a new gap is no problem yet, but ends the last range', 
   const coverage = { ranges, hole: { file: 'A', since } };
   const { gaps, problems } = judgeArchive({ ...working, backlog: { files: 2, since }, coverage }, 1);
   expect([gaps?.at(-1), problems]).toEqual([{ from: formatClock('03:15'), to: null }, []]);
+});
+
+test('a read that began before the time limit still ends with it', async () => {
+  const { session } = await ArchiveAccount.create();
+  const timeLimit = new TimeLimit();
+  const hanging = new Promise<never>(() => undefined);
+  timeLimit.apply({ memberMs: -60_000 } as ClusterConnection, session.release.service);
+  expect(
+    (await readMonitoring({ ...session, timeLimit }, undefined, hanging)).archive?.problems,
+  ).toMatchObject([{ kind: 'unknown', message: expect.stringContaining('time limit') as string }]);
 });

@@ -22,7 +22,7 @@ export async function readArchiveStatus(session: MemberSession): Promise<Archive
       }),
     ),
   );
-  return (session.timeLimit?.limit(reading) ?? reading).then(
+  return reading.then(
     (state) => judgeArchive(state, settings.baseBackupHours),
     (error: unknown) => unknownArchive(describeFailure(error)),
   );

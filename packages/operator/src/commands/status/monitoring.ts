@@ -11,6 +11,7 @@ import {
   type MemberSession,
 } from '../../provisioned/session/cluster-session.js';
 import { describeArchive, readArchiveStatus } from './archive-status.js';
+import { unknownArchive } from './judge-archive.js';
 import type { ArchiveStatus, ClusterStatus } from '../results.js';
 
 type Monitoring = Required<Pick<ClusterStatus, 'backup' | 'certificates'>> & Pick<ClusterStatus, 'archive'>;
@@ -41,7 +42,9 @@ export async function readMonitoring(
   limit: BackupLimit | undefined,
   archiveReading: Promise<ArchiveStatus | undefined> = readArchiveStatus(session),
 ): Promise<Monitoring> {
-  const archive = await archiveReading;
+  const archive = await (session.timeLimit?.limit(archiveReading) ?? archiveReading).catch((error: unknown) =>
+    unknownArchive(errorMessage(error)),
+  );
   const refresh = session.hints.other('build', '--refresh').text;
   for (const line of archive === undefined ? [] : describeArchive(archive, refresh)) session.say(line);
   const [backup, certificates] = await Promise.all([

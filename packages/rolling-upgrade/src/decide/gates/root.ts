@@ -55,17 +55,17 @@ export function dataVolumeHere(here: NodeSite): Verdict {
 
 /**
  * Gate: the service is not running while the root volume is replaced. An unreachable instance passes, because its data volume does not
- * move. A service that was started again, as by a reboot, is stopped again behind all gates. If the replacement may already have been
+ * move. If the service was started again, as by a reboot, the node starts over. If the replacement may already have been
  * requested, a running service means that it failed, and the node is rolled back.
  */
 export function serviceStopped(here: NodeSite): Verdict {
   const on = 'service-stopped';
   if (guestOf(here, here.move.from)?.service !== 'running') return holds(on, 'the service does not run');
-  return reopen(
-    on,
-    intendedReplacement(here) === null ? 'take-down' : 'replace-root',
-    'the service runs again',
-  );
+  const says = 'the service runs again';
+  if (intendedReplacement(here) !== null) return reopen(on, 'replace-root', says);
+  return (rootProgress(here)?.replaced.length ?? 0) === 0
+    ? reopen(on, 'save-snapshot', says)
+    : notYet(on, says);
 }
 
 /** The `replace-root` call that the journal records as intended, and that may already have been sent; null if there is none. */

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { imageStore, Laboratory } from '@moult/laboratory';
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { sizeForHeavyLoad, startHeavyLoad } from '../test-support/heavy-load.js';
 import { AdvisedCluster } from './advised-cluster.js';
 import { loadService } from './load-service.js';
@@ -10,6 +10,14 @@ import { TimedWriter } from './timed-writer.js';
 
 // The timeout of each test (ms). The tests of a service share one cluster, and run in order.
 const timeout = 1_200_000;
+
+const services = [
+  { name: 'postgres', hasFence: true, failsOver: true },
+  { name: 'mongodb', hasFence: true, failsOver: true },
+  { name: 'etcd', hasFence: false, failsOver: true },
+  { name: 'cassandra', hasFence: false, failsOver: true },
+  { name: 'consul', hasFence: false, failsOver: false },
+];
 
 const polling = { timeout: 60_000, interval: 500 };
 
@@ -44,13 +52,22 @@ async function freezeDuring(
   }
 }
 
-/** Writes during `work`. Then expects that the cluster recovers by itself, and that every member has every acknowledged write. */
+/**
+ * Writes during `work`, and expects that writes succeed after it. The heavy load ends only then: on two cores, a member replays it hardly
+ * faster than it is written. Then expects that the cluster recovers by itself, and that every member has every acknowledged write.
+ */
 async function writeDuring(cluster: AdvisedCluster, work: (writer: TimedWriter) => Promise<void>) {
+  // The fence is judged under heavy load. The other services are only measured.
+  const hasFence = services.some((one) => one.name === cluster.service.name && one.hasFence);
+  await using load = hasFence ? await startHeavyLoad(cluster.lab) : null;
   await using opened = await cluster.lab.openForObservation();
   await using writer = new TimedWriter(cluster.service, opened.reach);
   await expect.poll(() => writer.count, polling).toBeGreaterThan(10);
   await work(writer);
   const thawedAt = Date.now();
+  const { count } = writer;
+  await expect.poll(() => writer.count, polling).toBeGreaterThan(count + 10);
+  report(cluster, `load: ${JSON.stringify(load?.stop())}`);
   await cluster.expectHealthy();
   report(cluster, `healthy ${String((Date.now() - thawedAt) / 1_000)} s after the thaw`);
   await writer.stop();
@@ -68,13 +85,7 @@ async function expectDiagnosis(cluster: AdvisedCluster, stalled: string): Promis
   expect(await cluster.team.moult(next)).toContain('the data volume has stalled');
 }
 
-describe.each([
-  { name: 'postgres', hasFence: true, failsOver: true },
-  { name: 'mongodb', hasFence: true, failsOver: true },
-  { name: 'etcd', hasFence: false, failsOver: true },
-  { name: 'cassandra', hasFence: false, failsOver: true },
-  { name: 'consul', hasFence: false, failsOver: false },
-])('$name', { timeout }, ({ name, hasFence, failsOver }) => {
+describe.each(services)('$name', { timeout }, ({ name, hasFence, failsOver }) => {
   let cluster: AdvisedCluster;
   const cleanUp: AsyncDisposable[] = [];
 
@@ -87,14 +98,6 @@ describe.each([
     const sized = hasFence ? await sizeForHeavyLoad(lab) : { name };
     await createSmallCluster(team, lab, sized);
     cluster = new AdvisedCluster(service, lab, team);
-  }, timeout);
-  // The fence is judged under heavy load. The other services are only measured.
-  beforeEach(async () => {
-    const load = hasFence ? await startHeavyLoad(cluster.lab) : null;
-    return async () => {
-      report(cluster, `load: ${JSON.stringify(load?.stop())}`);
-      await load?.[Symbol.asyncDispose]();
-    };
   }, timeout);
   afterAll(async () => {
     for (const one of cleanUp.toReversed()) await one[Symbol.asyncDispose]();

@@ -1,6 +1,6 @@
 import { tmpdir } from 'node:os';
 import type { ServiceDriver } from '@moult/rolling-upgrade';
-import type { ObservedService } from '@moult/rolling-upgrade/internal';
+import { errorMessage, type ObservedService } from '@moult/rolling-upgrade/internal';
 import { type ClusterConnection, requireCapability, type ServiceDefinition } from '@moult/service';
 
 /** An observation of no members, for rules that are needed before any member responds. */
@@ -45,7 +45,8 @@ export function clusterValues(service: ServiceDefinition, connection: ClusterCon
           errors.push(error);
         }
       }
-      throw errors[0];
+      // Only the leader's error may name the cause.
+      throw new AggregateError(errors, errors.map(errorMessage).join('; '));
     },
     missing: async (values) => {
       const perNode = connection.nodes.map(async (node) =>

@@ -32,14 +32,17 @@ export const dropFrames: string = `drop_frames() {
 /**
  * Shell functions that read the log of a unit's current start, and reduce a log to at most three lines about its failure. These are its
  * first error, the text that continues it, and the first fatal error if that is another one. Without an error, they are the last lines that
- * are not informational. A line's first word for a level decides. Needs {@link dropFrames}.
+ * have no level, or else the last warning. A start that has logged nothing yet yields to the one before it. A line's first word for a level decides. Needs {@link dropFrames}.
  */
 export const quoteFailure: string = `read_current_start() { # unit
   invocation=$(systemctl show -p InvocationID "$1.service" | sed -n 's/^InvocationID=//p')
   # Old versions of systemd have no invocations, and only systemd itself logs about a program that cannot be executed.
   journalctl -q "_SYSTEMD_INVOCATION_ID=$invocation" -n 20000 -o cat --no-pager 2>/dev/null | grep -a . ||
     journalctl -q -u "$1.service" -n 300 -o cat --no-pager 2>/dev/null |
-    awk '/^Start(ed|ing) .*[.]$/ { count = 0; next } { lines[++count] = $0 } END { for (i = 1; i <= count; i++) print lines[i] }'
+    awk '/^Start(ed|ing) .*[.]$/ { is_new = 1; next }
+      is_new { count = is_new = 0 }
+      { lines[++count] = $0 }
+      END { for (i = 1; i <= count; i++) print lines[i] }'
 }
 quote_failure() {
   tr -d '\\000' | grep -aEv '^[[:space:]]+(at |[.][.][.] )' | awk '
@@ -49,14 +52,20 @@ quote_failure() {
         return ""
       word = substr(line, RSTART, RLENGTH)
       if (word ~ /fatal|ftl|panic|critical|"f$/) return "fatal"
+      if (word ~ /warn|"w$/) return "warning"
       return word ~ /err|"e$/ ? "error" : "routine"
     }
     { level = level_of($0) }
     first == "" && (level == "error" || level == "fatal") { first = level; follows = NR + 1; print; next }
     NR == follows && level == "" { print }
     first == "error" && level == "fatal" { first = level; print }
-    first == "" && level != "routine" { last[++count] = $0; delete last[count - 20] }
-    END { if (first == "") for (i = count - 19; i <= count; i++) if (i in last) print last[i] }' |
+    first == "" && level == "" { last[++count] = $0; delete last[count - 20] }
+    level == "warning" { warning = $0 }
+    END {
+      if (first != "") exit
+      for (i = count - 19; i <= count; i++) if (i in last) print last[i]
+      if (count == 0 && warning != "") print warning
+    }' |
     drop_frames | tail -n 3 | sed -E '/.{300}/ { s/(.{300}).*/\\1/; s/[^ ]*$//; }'
 }
 `.trimStart();

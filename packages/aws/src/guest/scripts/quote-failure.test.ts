@@ -49,6 +49,11 @@ test.each<[string, readonly string[], string]>([
     'the tag is missing',
   ],
   [
+    'the last warning if it has nothing else',
+    ['{"level":"info","msg":"running"}', '{"level":"warn","msg":"bad flags","error":"no such file"}'],
+    'bad flags: no such file',
+  ],
+  [
     'whole words of a long line, so that a secret is still recognized',
     [`ERROR ${'x'.repeat(290)} secret-value`],
     `ERROR ${'x'.repeat(290)}`,
@@ -61,4 +66,5 @@ test("without invocations, the current start follows systemd's last line about a
   const oldMachine = `systemctl() { :; }\njournalctl() { [ "$2" != -u ] || printf '%s\\n' "$LOG"; }\n`;
   const log = ['ERROR earlier', 'Started Ledger.', 'ERROR the cause', 'INFO closing', 'ERROR its result'];
   expect(quote(log, oldMachine)).toBe('ERROR the cause');
+  expect(quote([...log, 'Started Ledger.'], oldMachine)).toBe('ERROR the cause');
 });

@@ -15,6 +15,7 @@ test.each([
   'leader rollback running at start-service 1, kv-2 crash-looping',
   'leader rollback running at set-guard 1, kv-1 terminated',
   'leader rollback killed at start-service 1, kv-3 stopped',
+  'leader rollback running at take-down 2, kv-3 stopped',
   'leader creation paused at start-service 2, kv-1 crash-looping',
   'leader repair running at set-guard 1, kv-1 unable to catch up',
   'leader rebuild halted at move-address 1, kv-3 crash-looping',

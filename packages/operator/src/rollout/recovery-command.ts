@@ -48,8 +48,10 @@ export function recoveryCommand(
   // A rollback to an earlier image of the same release records that image, so running `rollback` again continues it.
   if (intent !== 'rollback' || from !== undefined) return hints.by(release, 'rollback');
   if (finishRollback !== undefined) return finishRollback;
-  // A rollback to the previous release is run as a command of the newer release that it rolls back from.
-  return context.release === release ? hints.by(release, 'upgrade') : hints.other('rollback');
+  // A rollback to the previous release is run as a command of the newer release that it rolls back from. The older one upgrades to itself.
+  const upgrade = hints.by(release, 'upgrade');
+  // Safety rule: `apply` would undo the rollback, because the definition still names the newer release.
+  return context.release === release && upgrade.command !== 'apply' ? upgrade : hints.other('rollback');
 }
 
 /**

@@ -96,6 +96,12 @@ export const waitInvariants: readonly DataInvariant[] = [
         'blaming = false',
         'the net holds',
       ),
+      inOperator('rollout/recovery-command')(
+        'an aborted rollback is not undone',
+        " && upgrade.command !== 'apply'",
+        '',
+        'the net holds',
+      ),
       inOperator('provisioned/rollout/member-advice')(
         'a dropped member keeps its data',
         'phase.left.includes(node)',

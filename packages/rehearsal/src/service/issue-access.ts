@@ -15,7 +15,8 @@ export function issueSharedAccess(session: ClusterSession): Promise<ClientCreden
 async function issueFiles(session: ClusterSession, prefix?: string): Promise<ClientCredentials> {
   // The application's name includes the random environment name, because a restored backup may already contain any fixed name.
   const what = ['issue', `rehearsal-${session.config.environment}`];
-  const request = { what, prefix, days: 1, delivery: 'result' } as const;
+  // It names no lifetime, because a service whose passwords do not expire refuses one.
+  const request = { what, prefix, delivery: 'result' } as const;
   const issued = await executeOnRelease(accessCommand, request, session);
   return (issued as { readonly files: ClientCredentials }).files;
 }

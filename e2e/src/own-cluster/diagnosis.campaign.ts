@@ -60,9 +60,8 @@ printf '[Service]\\nExecStartPre=+/bin/sh /root/spoil\\n' >${folder}/zz-spoil.co
 systemctl daemon-reload`;
   await restartWith(cluster, node, script);
   const { next } = await cluster.awaitCause([node], 'bad-setting', /rejects its settings: ".+"/);
-  expect(await cluster.team.moult(next)).toContain(node);
+  await cluster.follow(next, 'replace');
   expect(cluster.printed.slice(from).join('\n')).not.toContain('--rebuild');
-  await restartWith(cluster, node, `rm ${folder}/zz-spoil.conf\nsystemctl daemon-reload`);
 }
 
 /** The faults that halt a run. The flow is the same for every service, so each runs on one. */
@@ -124,7 +123,7 @@ describe.each(Object.entries(troubles))('%s', { timeout }, (name, trouble) => {
       await cluster.follow((await cluster.awaitCause([node], own.kind, own.message)).next, own.command);
     }));
 
-  test('a bad setting is named, and never leads to a rebuild', () =>
+  test('a bad setting is named, and a new machine cures it without a rebuild', () =>
     cluster.writeDuring(() => outliveBadSetting(cluster, setting)));
 
   test('damaged files lead to a rebuild', () =>

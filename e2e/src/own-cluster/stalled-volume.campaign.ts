@@ -147,6 +147,11 @@ describe.each(services)('$name', { timeout }, ({ name, hasFence, failsOver }) =>
       report(cluster, `writes paused for ${String(pause)} s`);
       expect(pause < 90).toBe(failsOver);
     });
+    if (name === 'postgres')
+      report(
+        cluster,
+        await cluster.lab.root(leader, 'journalctl -q -u postgres | grep -E "pg_rewind:|WAL files" || true'),
+      );
     expect((await readWatchLog(cluster, leader)).includes('the fence is lifted')).toBe(hasFence);
   });
 });

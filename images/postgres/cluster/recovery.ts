@@ -9,7 +9,8 @@ export function addQuickRecovery(image: ImageDefinitionInput): ImageDefinitionIn
     folders: { ...image.folders, quick: recipeFolder(import.meta.dirname) },
     files: [
       ...(image.files ?? []),
-      { from: `${from}/set-start-timeout`, to: '/usr/lib/moult/set-start-timeout', mode: 0o755 },
+      { from: `${from}/configure-recovery`, to: '/usr/lib/moult/configure-recovery', mode: 0o755 },
+      { from: `${from}/rewind`, to: '/usr/lib/moult/rewind', mode: 0o755 },
       { from: `${from}/retain-wal`, to: '/usr/lib/moult/retain-wal', mode: 0o755 },
       { from: `${from}/recovery.conf`, to: `${units}/postgres.service.d/recovery.conf` },
       { from: `${from}/postgres-retention.service`, to: `${units}/postgres-retention.service` },

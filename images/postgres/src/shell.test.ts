@@ -13,7 +13,7 @@ test.each([
   ...scripts,
   'cluster/apply-settings',
   'cluster/install-extensions.sh',
-  'cluster/recovery/set-start-timeout',
+  'cluster/recovery/configure-recovery',
   'cluster/test-settings.sh',
 ])('%s follows the rules for shell scripts', (script) => {
   expect(shellViolations(join(root, script))).toEqual([]);

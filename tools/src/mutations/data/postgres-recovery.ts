@@ -11,6 +11,7 @@ const main = target(`${image}/archive/archive`, `${imageTests}/archive-standby`)
 const schedule = target(`${image}/archive/archive-schedule.sh`, `${imageTests}/archive`);
 const listing = target(`${image}/archive/archive_listing.py`, `${imageTests}/archive-wal`);
 const retention = target(`${image}/recovery/retain-wal`, `${imageTests}/retain-wal`);
+const rewind = target(`${image}/recovery/rewind`, `${imageTests}/rewind`);
 const sources = target(`${image}/sources.ts`, `${imageTests}/cluster`);
 const warmer = target(`${probe}/warming/cache-warmer.ts`, `${probe}/warming/cache-warmer`);
 const driver = target(`${probe}/driver/driver.ts`, `${probe}/warming/cache-warmer`);
@@ -33,6 +34,7 @@ export const postgresRecoveryInvariants: readonly DataInvariant[] = [
       standby('a promotion does not wait', '[ ! -e promote ] &&', '', 'a rewind'),
       retention('a checkpoint has room', "- facts['settings']['max_wal_size'] / 2", '', '85 %'),
       retention('the volume keeps a reserve', "- free_share * facts['size']", '', '85 %'),
+      rewind('diverged WAL stays deleted', 'start < end <= divergence', 'start < end', 'is put back'),
       retention('other slots stay', 'name in names and', '', 'is advanced'),
     ],
     callSites: [
@@ -41,6 +43,7 @@ export const postgresRecoveryInvariants: readonly DataInvariant[] = [
       retention('the limit bounds the setting', 'min(limit, max(', 'max(limit, max(', '85 %'),
       retention('a roomy volume stays so', 'compute_limit(facts, ROOMY_SHARE)', 'limit', 'stays roomy'),
       retention('a full member lowers it', "if lowered < record['raised']", 'if False', 'lowers'),
+      rewind('a failed rewind gets no WAL', 'result.returncode == 0 and ', '', 'a failed rewind'),
       retention('slots are limited', 'in list_oversized_slots(facts, others)', 'in []', 'is advanced'),
     ],
   },

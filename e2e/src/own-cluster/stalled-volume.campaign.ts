@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { imageStore, Laboratory } from '@moult/laboratory';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { sizeForHeavyLoad, startHeavyLoad } from '../test-support/heavy-load.js';
 import { AdvisedCluster } from './advised-cluster.js';
 import { loadService } from './load-service.js';
@@ -27,6 +27,14 @@ function report({ service }: AdvisedCluster, result: string): void {
 
 function readWatchLog({ lab }: AdvisedCluster, node: string): Promise<string> {
   return lab.root(node, 'journalctl -q -o short-iso -u moult-volume-watch');
+}
+
+/** Prints the events of a failover from every member's log, because the cluster is gone when a failure is examined. */
+async function reportFailover(cluster: AdvisedCluster): Promise<void> {
+  const routine = 'no action|Lock owner|in progress|accepting conn|Consistent rec|read-only|STATEMENT';
+  const script = `journalctl -q -u postgres -o cat --since -8min | grep -Ev '${routine}' | cut -c 1-240 | uniq -f 3 | tail -n 150`;
+  for (const { name } of (await cluster.lab.describe()).nodes)
+    report(cluster, `the log of ${name}:\n${await cluster.lab.root(name, script)}`);
 }
 
 /** Freezes the volumes of these nodes for `seconds`, and runs `work` once they all report the stall. */
@@ -134,6 +142,7 @@ describe.each(services)('$name', { timeout }, ({ name, hasFence, failsOver }) =>
   const outcome = failsOver ? 'writes resume within 90 s' : 'writes wait for the thaw';
   test(`with the leader's volume frozen, ${outcome}, and the member returns`, async () => {
     const [leader = ''] = await cluster.listNodes();
+    if (name === 'postgres') onTestFinished(() => reportFailover(cluster), timeout);
     await writeDuring(cluster, async (writer) => {
       const frozenAt = Date.now();
       await freezeDuring(cluster, [leader], hasFence ? 180 : 100, async () => {
@@ -147,11 +156,6 @@ describe.each(services)('$name', { timeout }, ({ name, hasFence, failsOver }) =>
       report(cluster, `writes paused for ${String(pause)} s`);
       expect(pause < 90).toBe(failsOver);
     });
-    if (name === 'postgres')
-      report(
-        cluster,
-        await cluster.lab.root(leader, 'journalctl -q -u postgres | grep -E "pg_rewind:|WAL files" || true'),
-      );
     expect((await readWatchLog(cluster, leader)).includes('the fence is lifted')).toBe(hasFence);
   });
 });

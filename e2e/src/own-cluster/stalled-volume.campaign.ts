@@ -31,7 +31,8 @@ function readWatchLog({ lab }: AdvisedCluster, node: string): Promise<string> {
 
 /** Prints the events of a failover from every member's log, because the cluster is gone when a failure is examined. */
 async function reportFailover(cluster: AdvisedCluster): Promise<void> {
-  const routine = 'no action|Lock owner|in progress|accepting conn|Consistent rec|read-only|STATEMENT';
+  const routine =
+    'no action|Lock owner|in progress|accepting conn|Consistent rec|read-only|STATEMENT|not a PostgreSQL backend|could not (connect|receive data from client)|waiting for WAL|^ ';
   const script = `journalctl -q -u postgres -o cat --since -8min | grep -Ev '${routine}' | cut -c 1-240 | uniq -f 3 | tail -n 150`;
   for (const { name } of (await cluster.lab.describe()).nodes)
     report(cluster, `the log of ${name}:\n${await cluster.lab.root(name, script)}`);

@@ -14,6 +14,7 @@ test.each([
   'cluster/apply-settings',
   'cluster/install-extensions.sh',
   'cluster/recovery/configure-recovery',
+  'cluster/recovery/run-postgres',
   'cluster/test-settings.sh',
 ])('%s follows the rules for shell scripts', (script) => {
   expect(shellViolations(join(root, script))).toEqual([]);

@@ -12,6 +12,7 @@ const schedule = target(`${image}/archive/archive-schedule.sh`, `${imageTests}/a
 const listing = target(`${image}/archive/archive_listing.py`, `${imageTests}/archive-wal`);
 const retention = target(`${image}/recovery/retain-wal`, `${imageTests}/retain-wal`);
 const rewind = target(`${image}/recovery/rewind`, `${imageTests}/rewind`);
+const start = target(`${image}/recovery/run-postgres`, `${imageTests}/run-postgres`);
 const sources = target(`${image}/sources.ts`, `${imageTests}/cluster`);
 const warmer = target(`${probe}/warming/cache-warmer.ts`, `${probe}/warming/cache-warmer`);
 const driver = target(`${probe}/driver/driver.ts`, `${probe}/warming/cache-warmer`);
@@ -35,6 +36,8 @@ export const postgresRecoveryInvariants: readonly DataInvariant[] = [
       retention('a checkpoint has room', "- facts['settings']['max_wal_size'] / 2", '', '85 %'),
       retention('the volume keeps a reserve', "- free_share * facts['size']", '', '85 %'),
       rewind('diverged WAL stays deleted', 'start < end <= divergence', 'start < end', 'is put back'),
+      start('streamed WAL stays', '! has_page "$new"', 'true "$new"', 'the file stays'),
+      start('the only copy stays', 'has_page "$old"', 'true "$old"', 'the file stays'),
       retention('other slots stay', 'name in names and', '', 'is advanced'),
     ],
     callSites: [
@@ -44,6 +47,7 @@ export const postgresRecoveryInvariants: readonly DataInvariant[] = [
       retention('a roomy volume stays so', 'compute_limit(facts, ROOMY_SHARE)', 'limit', 'stays roomy'),
       retention('a full member lowers it', "if lowered < record['raised']", 'if False', 'lowers'),
       rewind('a failed rewind gets no WAL', 'result.returncode == 0 and ', '', 'a failed rewind'),
+      start('a running standby keeps its file', 'is_running "$2" ||', '', 'the file stays'),
       retention('slots are limited', 'in list_oversized_slots(facts, others)', 'in []', 'is advanced'),
     ],
   },

@@ -9,9 +9,10 @@ const script = readFileSync(join(import.meta.dirname, '../cluster/recovery/rewin
 
 const nameSegment = (number: number): string => `0000000100000000${number.toString(16).padStart(8, '0')}`;
 
-/** Stands in for a rewind from segment 2 of 4 KiB, after a divergence in segment 5. The source has only segment 4. */
+/** Stands in for a rewind from segment 2 of 4 KiB, after a divergence in segment 5. The source has only segment 4, and segment 5 is kept. */
 const rewinding = `cd "$2"
-rm pg_wal/*
+rm pg_wal/*[1-46]
+printf '1\\t0/5800\\tpromoted\\n' >pg_wal/00000002.history
 echo source >pg_wal/${nameSegment(4)}
 echo 'START WAL LOCATION: 0/2028 (file ${nameSegment(2)})' >backup_label
 echo 'pg_rewind: servers diverged at WAL location 0/5800 on timeline 1' >&2
@@ -29,11 +30,13 @@ function rewind(program: string) {
   writeFileSync(join(folder, 'pg_rewind'), `#!/bin/sh\n${program}\n`, { mode: 0o755 });
   const local = script.replace('/run/postgres/patroni.json', config);
   const { status, stderr } = spawnSync('python3', ['-c', local, '-D', folder], { encoding: 'utf8' });
-  const segments = readdirSync(wal).map((name) => readFileSync(join(wal, name), 'utf8').trim());
+  const segments = readdirSync(wal)
+    .filter((name) => !name.endsWith('.history'))
+    .map((name) => readFileSync(join(wal, name), 'utf8').trim());
   return { status, stderr, segments };
 }
 
-test('the deleted WAL between the checkpoint and the divergence is put back, and no other', () => {
+test('the deleted WAL between the checkpoint and the divergence is put back, and the diverged segment is removed', () => {
   expect(rewind(rewinding)).toMatchObject({ status: 0, segments: ['own-2', 'own-3', 'source'] });
 });
 
@@ -41,8 +44,26 @@ test('a failed rewind keeps its exit code and its message, and gets no WAL back'
   expect(rewind(`${rewinding}\necho lost >&2\nexit 1`)).toEqual({
     status: 1,
     stderr: expect.stringContaining('lost') as string,
-    segments: ['source'],
+    segments: ['source', 'own-5'],
   });
+});
+
+test('a timeline that the cluster has continued keeps its segments', () => {
+  expect(rewind(`${rewinding}\nrm pg_wal/*.history`).segments).toEqual(['own-2', 'own-3', 'source', 'own-5']);
+});
+
+test('a segment that the rewind has shortened is not put back', () => {
+  const { segments } = rewind(`echo short >"$2/pg_wal/${nameSegment(3)}"\n${rewinding}`);
+  expect(segments).toEqual(['own-2', 'source']);
+});
+
+test('a signal to cancel does not orphan a rewind', () => {
+  expect(rewind(`kill $PPID\n${rewinding}`)).toMatchObject({ status: 0, segments: { length: 3 } });
+});
+
+test('a rewind succeeds even if the WAL cannot be put back', () => {
+  const { status, stderr } = rewind(`${rewinding}\nrm backup_label`);
+  expect([status, stderr]).toEqual([0, expect.stringContaining('cannot keep the WAL')]);
 });
 
 test('a member that needs no rewind is unchanged', () => {

@@ -98,8 +98,8 @@ export const waitInvariants: readonly DataInvariant[] = [
       ),
       inOperator('rollout/recovery-command')(
         'an aborted rollback is not undone',
-        " && upgrade.command !== 'apply'",
-        '',
+        "upgrade.command !== 'apply'",
+        'true',
         'the net holds',
       ),
       inOperator('provisioned/rollout/member-advice')(

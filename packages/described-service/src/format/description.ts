@@ -77,7 +77,7 @@ export function isPlain({ shared, when }: Call): boolean {
 }
 
 /** The script, the leading arguments and the environment variables that several commands in a service description share. */
-interface Program {
+export interface Program {
   readonly run?: readonly Scalar[];
   readonly script?: string;
   readonly env?: Readonly<Record<string, Scalar>>;

@@ -1,21 +1,25 @@
 import { z } from 'zod';
+import {
+  callsAfter,
+  callsBefore,
+  changeSchema,
+  conditionalChange,
+  conditionalQuery,
+  ownQueries,
+  programSchema,
+  queries,
+  querySchema,
+  snapshotCall,
+  testCommand,
+  timedChange,
+  valueQuery,
+} from './calls.js';
 import { creationSchema } from './creation.js';
 import { type Description, proofs } from './description.js';
 import { companionSchema, serverSchema } from './server.js';
-import { duration, durationUpTo, name, script } from './values.js';
+import { condition, duration, durationUpTo, name, path, scalar, script, variable } from './values.js';
 import { workloadSchema } from './workload.js';
 
-/** The maximum number of status calls in a description. They run in parallel, and OpenSSH allows only ten sessions per connection. */
-const maxCalls = 8;
-
-const scalar = z.union([z.string(), z.number(), z.boolean()], 'must be a text, a number, true or false');
-const variable = z.string().regex(/^[A-Za-z_]\w*$/, 'must be the name of an environment variable');
-const path = z.string('must be a path or an expression').min(1);
-const condition = z.string('must be an expression').min(1);
-const url = z.string().regex(/^\/[!-~]*$/, 'must be a URL path that begins with / and has no spaces');
-const words = z
-  .array(scalar, 'must be a list of arguments, such as [valkey-cli, INFO]; shell text is not run')
-  .min(1);
 const steps = z.array(
   z
     .string('must be a step such as "1.9 -> 1.10"')
@@ -27,83 +31,6 @@ const steps = z.array(
 
 const upgrade = 'must be a step such as "1.9 -> 1.10", "1.9+ -> +2" or "1.9+ -> newer"';
 const upgrades = z.array(z.string(upgrade).regex(/^\d+\.\d+\+? *-> *(\d+\.(\d+|x)|\+\d+|newer)$/, upgrade));
-
-const query = z.strictObject({
-  get: url.exactOptional().describe('Sends GET to this path of the API.'),
-  status: z
-    .array(z.int().min(200).max(599))
-    .min(1)
-    .exactOptional()
-    .describe('Accepted HTTP statuses. Default: 200 to 299.'),
-  program: name.exactOptional().describe('The entry of `programs` whose arguments come first.'),
-  run: words
-    .exactOptional()
-    .describe("Runs these arguments as root on the member's machine, without a shell."),
-  as: z
-    .enum(['json', 'pairs', 'tabs', 'text'])
-    .exactOptional()
-    .describe(
-      'The format of the answer; pairs are lines of key:value or key=value, tabs of key, tab and value. Default: json.',
-    ),
-  post: url.exactOptional().describe('Sends POST to this path of the API.'),
-  json: z.json().exactOptional().describe('The body of the request.'),
-  match: z
-    .string()
-    .min(1)
-    .exactOptional()
-    .describe('A regular expression with named groups. The answer is the list of its matches.'),
-  input: z.string().exactOptional().describe("The command's standard input."),
-  exit: z
-    .array(
-      z
-        .int()
-        .min(0)
-        .max(123, 'must be below 124; higher codes mean a timeout, a signal or a missing program'),
-    )
-    .min(1)
-    .exactOptional()
-    .describe('Accepted exit codes. Default: 0.'),
-});
-
-const program = z
-  .strictObject({
-    run: words.exactOptional().describe('The first arguments.'),
-    script: script.exactOptional().describe("A script that gets the call's arguments."),
-    env: z.record(variable, scalar).exactOptional().describe('Environment variables.'),
-  })
-  .refine(({ run, script }) => (run ?? script) !== undefined, 'needs run or script');
-
-const change = query.extend({ put: url.exactOptional().describe('Sends PUT to this path of the API.') });
-
-const when = condition.exactOptional().describe('The call goes only to members for which this holds.');
-const routing = { shared: z.boolean().exactOptional().describe('Sends the call once, to any member.'), when };
-
-const queries = z
-  .record(name, query.extend(routing))
-  .refine((calls) => Object.keys(calls).length <= maxCalls, `may have at most ${String(maxCalls)} calls`);
-
-const ownQueries = queries.exactOptional().describe('Further read-only calls, sent only for this purpose.');
-
-const timed = change.extend({
-  ...routing,
-  timeout: durationUpTo('24h').exactOptional().describe('How long the call is tried. Default: 1m.'),
-});
-
-const undoable = timed.extend({ undo: change.exactOptional().describe('Reverts the call.') });
-
-const callsAfter = z.record(name, undoable).exactOptional();
-
-const callsBefore = z
-  .record(
-    name,
-    undoable.extend({
-      save: query
-        .extend({ value: path })
-        .exactOptional()
-        .describe('Reads the value of {saved} before the call. Its answer is called `answer`.'),
-    }),
-  )
-  .exactOptional();
 
 const check = z.strictObject({ that: condition, otherwise: z.string().min(1), show: path.exactOptional() });
 
@@ -145,7 +72,7 @@ export const descriptionSchema: z.ZodType<Description> = z.strictObject({
     .exactOptional()
     .describe('Settings of all HTTP calls.'),
   programs: z
-    .record(name, program)
+    .record(name, programSchema)
     .exactOptional()
     .describe('Scripts, first arguments and environment variables that commands share.'),
   ask: queries.describe('Read-only calls, sent to every member. Paths begin with their names.'),
@@ -189,27 +116,24 @@ export const descriptionSchema: z.ZodType<Description> = z.strictObject({
     .array(
       z.strictObject({
         name: z.string().min(1).describe('Names an item in messages, such as "audit file".'),
-        list: query.describe('Sent to the leader. Its answer is called `list`.'),
+        list: querySchema.describe('Sent to the leader. Its answer is called `list`.'),
         items: z.array(path).min(1).describe('The items in the answer, such as list.data.*.path.'),
-        test: z
-          .strictObject({ program: query.shape.program, run: words })
-          .describe('Exits with 0 if the node has {item}, and with 1 if not.'),
+        test: testCommand.describe('Exits with 0 if the node has {item}, and with 1 if not.'),
       }),
     )
     .exactOptional()
     .describe('Things that the data needs from the image, tested on every new node.'),
-  handOver: change
+  handOver: changeSchema
     .exactOptional()
     .describe('Sent to the leader to transfer leadership. Without it, the leader is stopped last.'),
   marker: z
     .strictObject({
-      write: change.extend({ when }),
-      read: query.extend({ value: path.exactOptional() }).exactOptional(),
+      write: conditionalChange,
+      read: valueQuery.exactOptional(),
     })
     .exactOptional()
     .describe("Writes {marker}, which also measures downtime, and reads it from a member's own data."),
-  snapshot: change
-    .extend({ inspect: z.union([z.literal('gzip'), words], 'must be gzip or a list of arguments') })
+  snapshot: snapshotCall
     .exactOptional()
     .describe('Takes a snapshot on the leader before each node. Without it there are only EBS snapshots.'),
   unproved: z
@@ -256,7 +180,7 @@ export const descriptionSchema: z.ZodType<Description> = z.strictObject({
         .record(z.string().min(1), path)
         .exactOptional()
         .describe('For each feature, the oldest release series that supports its level, or "" if all do.'),
-      call: timed,
+      call: timedChange,
       refusalExitCode: z
         .int()
         .min(1)
@@ -270,7 +194,7 @@ export const descriptionSchema: z.ZodType<Description> = z.strictObject({
   onlyCopies: z
     .strictObject({
       name: z.string().min(1).describe('Names an item in messages, such as "topic".'),
-      list: query.extend({ when }).describe('Sent to another member. Its answer is called `answer`.'),
+      list: conditionalQuery.describe('Sent to another member. Its answer is called `answer`.'),
       items: condition.describe('A list of names, or of maps with `name` and `detail`.'),
     })
     .exactOptional()

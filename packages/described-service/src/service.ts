@@ -12,6 +12,7 @@ import { CallRefused } from './members/answer.js';
 import { DescribedMember } from './members/member.js';
 import { listOnlyCopies } from './members/only-copies.js';
 import { listNeeds } from './members/needs.js';
+import { buildOverrideSources } from './members/overrides.js';
 import { buildDataProtections } from './members/protections.js';
 import { type MemberTrace, type QueryContext, queryMembers, statusOnly } from './members/query.js';
 import { probeOf } from './probe.js';
@@ -50,6 +51,7 @@ export function describedService(
     ...(description.finalize !== undefined && {
       finalization: buildFinalization(description.finalize, contextFor),
     }),
+    ...(description.overrides !== undefined && { overrides: buildOverrideSources(description) }),
     ...probeOf(description, queryMsOf(description)),
     ...buildCreationCapabilities(
       loaded,

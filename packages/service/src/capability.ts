@@ -11,6 +11,7 @@ export type Capability = Exclude<
   | 'name'
   | 'observer'
   | 'lostSettings'
+  | 'overrides'
   | 'roleNames'
   | 'rules'
   | 'scriptedWorkload'

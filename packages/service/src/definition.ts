@@ -7,6 +7,7 @@ import type { ClientSupport, KeyValueClient, MarkerWrites } from './client.js';
 import type { ClusterConnection } from './connection.js';
 import type { SnapshotKey } from './encryption.js';
 import type { Finalization } from './finalization.js';
+import type { OverrideSource } from './overrides.js';
 import type { Provisioning } from './provisioning.js';
 import type { Rebuild } from './rebuild.js';
 import type { Resize } from './resize.js';
@@ -75,6 +76,8 @@ export interface ServiceDefinition {
   readonly rebuild?: Rebuild;
   /** For each plan, a warning that names the settings of single members which it does not keep. `resize` concerns added members. */
   readonly lostSettings?: Readonly<Partial<Record<'rebuild' | 'resize' | 'restore', string>>>;
+  /** For `status` and `plan`: the ways in which a running member can override the settings of a definition. Omit if there is none. */
+  readonly overrides?: readonly OverrideSource[];
   /** Omit if the number of nodes cannot change. */
   readonly resize?: Resize;
   /** For `access`: issues credentials to applications. */

@@ -59,6 +59,7 @@ export type { DriverInput, ServiceDefinition } from './definition.js';
 export type { Finalization, PendingFinalization } from './finalization.js';
 export type { LoginResetContext, LoginSupport, LoginUse, StoredLogin } from './logins.js';
 export type { KeptState, OnlineLoader, RestorePreview } from './online-loader.js';
+export type { DefinedSettings, OverrideSource, SettingOverride } from './overrides.js';
 export { DeadlinePassed, poll, type PollOptions, type PollResult } from './poll.js';
 export type {
   DataProtection,

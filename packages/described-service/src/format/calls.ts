@@ -58,9 +58,12 @@ const change = query.extend({ put: url.exactOptional().describe('Sends PUT to th
 const when = condition.exactOptional().describe('The call goes only to members for which this holds.');
 const routing = { shared: z.boolean().exactOptional().describe('Sends the call once, to any member.'), when };
 
+/** A read-only call that may be shared, or limited to some members. */
+export const routedQuery: z.ZodType<Call> = query.extend(routing);
+
 /** Read-only calls by name. */
 export const queries: z.ZodType<Queries> = z
-  .record(name, query.extend(routing))
+  .record(name, routedQuery)
   .refine((calls) => Object.keys(calls).length <= maxCalls, `may have at most ${String(maxCalls)} calls`);
 
 /** The read-only calls of one section. */

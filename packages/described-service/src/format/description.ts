@@ -1,5 +1,6 @@
 import type { ServerPattern } from '@moult/service';
 import type { Creation } from './creation.js';
+import type { DescribedOverrides } from './overrides.js';
 import type { DescribedWorkload } from './workload.js';
 
 /** A value that is compared with a field of a response. */
@@ -105,6 +106,7 @@ export interface Description extends Readonly<
   readonly electionTimeout?: string;
   readonly http?: {
     readonly headers?: Readonly<Record<string, Scalar>>;
+    readonly basic?: { readonly user: string; readonly password: string };
     readonly tls?: { readonly ca: string; readonly cert: string; readonly key: string };
   };
   readonly programs?: Readonly<Record<string, Program>>;
@@ -143,6 +145,7 @@ export interface Description extends Readonly<
     readonly change: string;
   };
   readonly onlyCopies?: { readonly name: string; readonly list: Call; readonly items: string };
+  readonly overrides?: readonly DescribedOverrides[];
   readonly create?: Creation;
   readonly workload?: DescribedWorkload;
 }

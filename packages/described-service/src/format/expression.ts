@@ -86,6 +86,23 @@ export function evaluateList(answers: Answers, expression: string): readonly unk
   return result.map((one: unknown): unknown => (one instanceof Map ? Object.fromEntries(one) : one));
 }
 
+/** The result of a path or an expression as JSON. A path with `*` or a filter gives a list. Throws if it has none. */
+export function evaluateJson(answers: Answers, source: string): unknown {
+  if (!isPath(source)) return fromCel(evaluate(answers, source));
+  const values = selectPath(answers, source);
+  if (/[*[]/.test(source) && selectPath(answers, source.replace(/(\.\*|\[).*/, '')).length > 0) return values;
+  if (values[0] == null) throw new Error(`${source} has no value`);
+  return values[0];
+}
+
+function fromCel(value: unknown): unknown {
+  if (typeof value === 'bigint') return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
+  if (Array.isArray(value)) return value.map(fromCel);
+  if (typeof value !== 'object' || value === null) return value;
+  const entries: readonly [unknown, unknown][] = value instanceof Map ? [...value] : Object.entries(value);
+  return Object.fromEntries(entries.map(([key, one]) => [String(key), fromCel(one)]));
+}
+
 /** The value of a path or an expression; undefined unless there is exactly one. */
 export function valueAt(answers: Answers, source: string): string | undefined {
   try {

@@ -126,6 +126,7 @@ export function parseDescription(
           ...data,
           roleNames: undefined,
           noQuorum: undefined,
+          overrides: undefined,
           create: data.create && { ...data.create, log: undefined },
           workload: data.workload && { ...data.workload, load: undefined },
         }),

@@ -2,6 +2,7 @@ import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { creationProblems } from './creation-problems.js';
 import { type Call, changePoints, type Description, isPlain, proofs, sections } from './description.js';
 import { checkExpression } from './expression.js';
+import { overrideProblems } from './overrides.js';
 import { isPath } from './path.js';
 import { placeholdersIn, stringsIn } from './placeholders.js';
 import { isScriptPlace } from './script-files.js';
@@ -15,14 +16,14 @@ export interface Problem {
 
 /** The keys that hold a call, a condition, a value, a list and plain text. */
 const callPlace =
-  /^(((safeToStop(\.fromPeer)?|caughtUp|safeToUpgrade|finalize)\.)?ask\.[^.]+|needs\.\d+\.(list|test)|onlyCopies\.list|handOver|snapshot|marker\.\w+|finalize\.call|(before|after)\w+\.[^.]+(\.save|\.undo)?)$/;
+  /^(((safeToStop(\.fromPeer)?|caughtUp|safeToUpgrade|finalize)\.)?ask\.[^.]+|needs\.\d+\.(list|test)|(onlyCopies|overrides\.\d+)\.list|handOver|snapshot|marker\.\w+|finalize\.call|(before|after)\w+\.[^.]+(\.save|\.undo)?)$/;
 const conditionPlace =
   /^(healthy\.\d+|roles\..+|starting|finalize\.done|\w+(\.fromPeer)?\.checks\.\d+\.that)$/;
 const valuePlace =
-  /^(version|leader|position|member|same|(voters|members|directories|needs\.\d+\.items)\.\d+|(requires\.\d+|marker\.read|before\w+\.[^.]+\.save)\.value|\w+(\.fromPeer)?\.checks\.\d+\.show|finalize\.levels\..+)$/;
+  /^(version|leader|position|member|same|(voters|members|directories|needs\.\d+\.items)\.\d+|(requires\.\d+|marker\.read|before\w+\.[^.]+\.save)\.value|\w+(\.fromPeer)?\.checks\.\d+\.show|finalize\.levels\..+|overrides\.\d+\.values)$/;
 const listPlace = /^(safeToStop\.downtime\.\d+|onlyCopies)\.items$/;
 const textPlace =
-  /^((cautions|noQuorum)\.\d+|(requires|safeToStop\.downtime)\.\d+\.because|\w+(\.fromPeer)?\.checks\.\d+\.otherwise)$/;
+  /^((cautions|noQuorum)\.\d+|(requires|safeToStop\.downtime)\.\d+\.because|\w+(\.fromPeer)?\.checks\.\d+\.otherwise|overrides\.\d+\.(source|remedy))$/;
 
 /** Checks the cross-references of a description that has passed the schema. Pure. */
 export function referenceProblems(description: Description): readonly Problem[] {
@@ -44,6 +45,8 @@ export function referenceProblems(description: Description): readonly Problem[] 
       .flatMap(([at, text]) => problemsAt(at, textProblems(at, text, description))),
     ...creationProblems(description),
     ...workloadProblems(description),
+    ...overrideProblems(description),
+    ...loginProblems(description),
     ...changeProblems(description),
     ...proofProblems(description),
   ];
@@ -71,6 +74,12 @@ function shapeProblems(description: Description): readonly Problem[] {
           },
         ]),
   ];
+}
+
+function loginProblems({ http: { basic, headers = {} } = {} }: Description): readonly Problem[] {
+  const header = Object.keys(headers).find((name) => name.toLowerCase() === 'authorization');
+  if (basic === undefined || header === undefined) return [];
+  return [{ at: ['http', 'basic'], message: `cannot be combined with the header ${header}` }];
 }
 
 function findCalls(value: unknown, at: readonly string[] = []): readonly [readonly string[], Call][] {
@@ -136,7 +145,7 @@ function variablesAt([key = '', inner]: readonly string[], description: Descript
 
 function variablesOfKey(key: string, description: Description): readonly string[] {
   if (key === 'needs') return ['list', 'answer'];
-  if (/^(marker|before|onlyCopies)/.test(key)) return ['answer'];
+  if (/^(marker|before|onlyCopies|overrides)/.test(key)) return ['answer'];
   const section = sections.find((one) => one === key);
   const calls = Object.entries({ ...description.ask, ...(section && description[section]?.ask) });
   const names = calls.flatMap(([name, call]) => (key !== 'when' || isPlain(call) ? name : []));
@@ -171,10 +180,10 @@ function placeholderProblems(
   const allowed = ['address', 'host', 'port', ...ownPlaceholders(place, description)];
   // Safety rule: secrets are allowed only in HTTP headers and environment variables. Command arguments would show in the process list, and
   // URLs in access logs.
-  const mayHaveSecrets = /^(http\.headers|programs\.[^.]+\.env)\./.test(place);
+  const mayHaveSecrets = /^(http\.(headers|basic)|programs\.[^.]+\.env)\./.test(place);
   return placeholdersIn(text).flatMap((name) => {
     if (/^secret\.[A-Za-z_]\w*$/.test(name))
-      return mayHaveSecrets ? [] : "a secret may appear only in http.headers and in a program's env";
+      return mayHaveSecrets ? [] : "a secret may appear only in http.headers, http.basic and a program's env";
     const known = [...allowed, ...(mayHaveSecrets ? ['secret.VARIABLE'] : [])]
       .map((one) => `{${one}}`)
       .join(', ');

@@ -16,6 +16,7 @@ import {
 } from './calls.js';
 import { creationSchema } from './creation.js';
 import { type Description, proofs } from './description.js';
+import { overridesSchema } from './overrides.js';
 import { companionSchema, serverSchema } from './server.js';
 import { condition, duration, durationUpTo, name, path, scalar, script, variable } from './values.js';
 import { workloadSchema } from './workload.js';
@@ -64,6 +65,13 @@ export const descriptionSchema: z.ZodType<Description> = z.strictObject({
         .record(name, scalar)
         .exactOptional()
         .describe('Sent with every request. One whose secret is not set is left out.'),
+      basic: z
+        .strictObject({
+          user: z.string().regex(/^[^:]+$/, 'must be a name without a colon'),
+          password: z.string().min(1),
+        })
+        .exactOptional()
+        .describe('The login for HTTP Basic authentication. It is left out if its secret is not set.'),
       tls: z
         .strictObject({ ca: variable, cert: variable, key: variable })
         .exactOptional()
@@ -199,6 +207,11 @@ export const descriptionSchema: z.ZodType<Description> = z.strictObject({
     })
     .exactOptional()
     .describe('Lists the data that only the node of a rebuild has. Its loss must be accepted by name.'),
+  overrides: overridesSchema
+    .exactOptional()
+    .describe(
+      'The ways to reconfigure the running service. `status` and `plan` warn of values that override the definition.',
+    ),
   create: creationSchema.exactOptional().describe('How to build its image and create its clusters.'),
   workload: workloadSchema.exactOptional().describe('How a rehearsal writes keys and reads them back.'),
 });

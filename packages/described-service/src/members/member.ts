@@ -109,9 +109,11 @@ export class DescribedMember {
     const { address, dial, tls = {} } = this.#endpoint;
     const { method, path } = requestOf(call);
     const body = jsonBody(call, values, input.saved);
+    const credentials = this.#encodeBasicLogin();
     const headers = {
       ...(body === null ? {} : { 'content-type': 'application/json' }),
       ...this.#withSecrets(this.#description.http?.headers),
+      ...(credentials !== undefined && { authorization: `Basic ${credentials}` }),
     };
     return withinDeadline(asked, { deadlineMs: defaultDeadlineMs, ...input }, async (signal, restart) => {
       aboutToSend(input);
@@ -129,9 +131,10 @@ export class DescribedMember {
     return run.map((word) => fill(String(word), this.#valuesOf(input)) ?? String(word));
   }
 
-  /** Hides the secrets in a text that will be shown, also in their JSON spelling. */
+  /** Hides the secrets in a text that will be shown, also in their JSON spelling and as a Basic login. */
   redact(text: string): string {
-    return [...this.#secrets.values()]
+    // The encoded login comes first, because replacing a short secret inside it would leave the rest readable.
+    return [this.#encodeBasicLogin() ?? '', ...this.#secrets.values()]
       .flatMap((secret) => (secret === '' ? [] : [secret, JSON.stringify(secret).slice(1, -1)]))
       .reduce((shown, secret) => shown.replaceAll(secret, '[secret]'), text);
   }
@@ -179,6 +182,13 @@ export class DescribedMember {
         return value === undefined ? [] : [[name, value]];
       }),
     );
+  }
+
+  /** The credentials of `http.basic`, as in RFC 7617. Undefined if there are none, or one of their secrets is not set. */
+  #encodeBasicLogin(): string | undefined {
+    const { user, password } = this.#withSecrets(this.#description.http?.basic);
+    if (user === undefined || password === undefined) return undefined;
+    return Buffer.from(`${user}:${password}`).toString('base64');
   }
 
   #asked(call: Call): MemberRequest {

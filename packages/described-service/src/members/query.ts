@@ -67,7 +67,7 @@ interface Queried {
 export function queryLimits({
   description,
   connection,
-}: QueryContext): CallInput & { readonly deadlineMs: number } {
+}: Pick<QueryContext, 'connection' | 'description'>): CallInput & { readonly deadlineMs: number } {
   return { deadlineMs: memberDeadlineMs(connection, queryMsOf(description)) };
 }
 

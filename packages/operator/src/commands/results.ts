@@ -11,6 +11,8 @@ export interface ClusterPlan {
     readonly moves: readonly { readonly node: string; readonly because: string }[];
     readonly cautions: readonly string[];
   } | null;
+  /** Absent if nothing can override the definition, or the members cannot be queried yet. */
+  readonly overrides?: OverrideReport;
   /** The inputs of the plan. `apply` refuses the plan if one has changed. */
   readonly basis: {
     readonly cluster: string;
@@ -58,6 +60,8 @@ export interface ClusterStatus {
     readonly message: string;
     readonly next: string;
   }[];
+  /** Absent if nothing can override the definition, or there is no cluster. */
+  readonly overrides?: OverrideReport;
   /** Absent if the service's upgrades need no finalization. */
   readonly finalization?: { readonly state: string };
   /** The newest backup that the cluster can load, whose fields are null if there is none. Null if it cannot be read; absent if the cluster is adopted or does not exist. */
@@ -80,6 +84,27 @@ export interface ClusterStatus {
   readonly nodes: readonly NodeStatus[];
   /** The step that continues a stopped run or repairs the cluster. Null if there is none. */
   readonly next: NextStep | null;
+}
+
+/** The values inside the running service that take precedence over its definition. There are none only if both lists are empty. */
+interface OverrideReport {
+  readonly found: readonly {
+    readonly setting: string;
+    /** How it was set, such as `ALTER SYSTEM`. */
+    readonly source: string;
+    readonly nodes: readonly string[];
+    /** Null if it may be a secret, or the service does not reveal it. */
+    readonly value: string | null;
+    /** The value of the definition or its image. Null if it may be a secret. */
+    readonly configured: string | null;
+    readonly message: string;
+  }[];
+  /** The sources that could not be read on these nodes. */
+  readonly unknown: readonly {
+    readonly source: string;
+    readonly nodes: readonly string[];
+    readonly message: string;
+  }[];
 }
 
 /** The state of point-in-time recovery. Times are in ISO 8601, and a field that cannot be read is null. */

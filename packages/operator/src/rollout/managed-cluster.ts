@@ -23,6 +23,7 @@ import type { OperationScope } from '../state/with-operation.js';
 import type { CommandContext } from './next-action.js';
 import type { Situation } from './situation.js';
 import type { RejectedLogin } from './login-status.js';
+import type { OverrideReport } from './overrides.js';
 import type { CommandProcess } from '../messages/command-process.js';
 
 /**
@@ -212,6 +213,8 @@ export interface Target {
     refusals: readonly Refusal[],
     seen: Observation,
   ): Promise<{ readonly sentences: readonly string[]; readonly next: NextStep | undefined }>;
+  /** Reads the values that would override the target's settings. Undefined if nothing can. Never rejects. Omit if it has no settings. */
+  readOverrides?(seen: Observation): Promise<OverrideReport | undefined>;
   /** The command `status`, for a refusal that has no better next step. */
   readonly status?: NextStep;
   /** The fields of a new run's record that a later rollback needs. Omit if the plan has everything. */

@@ -6,8 +6,9 @@ import type { Operation } from '../state/operation.js';
 import { reportOutcome } from '../messages/outcome.js';
 import { sayWindowWait } from './checks/runner-checks.js';
 import { expectedLine } from './expected.js';
-import type { ManagedCluster, PlannedRollout, Runner } from './managed-cluster.js';
+import type { ManagedCluster, PlannedRollout, Runner, Target } from './managed-cluster.js';
 import { decideAction, admitVersion } from './admit-action.js';
+import { listOverrideWarnings, type OverrideReport } from './overrides.js';
 import { readPlanNames } from './plan-names.js';
 import { planRollout, upgradeRequest } from './plan-rollout.js';
 import { describeLastRun } from './status.js';
@@ -31,20 +32,20 @@ export async function planCluster(given: ManagedCluster): Promise<PlanResult> {
   const planned = target === null ? null : await planRollout(target, request);
   await admitVersion(cluster, planned);
   sayFinalization(runner, unfinished);
-  const agents = sayAgents(runner, planned);
+  const findings = { ...sayAgents(runner, planned), ...(await sayOverrides(runner, target, planned)) };
   if (target !== null && planned?.kind === 'planned') {
     const { plan, seen } = planned;
     const names = await readPlanNames(target.deployment, plan, seen);
     sayDetails(runner, planLines(plan, seen, names), shortPlanLines(plan, seen, names));
     if (plan.checks !== undefined) sayWindowWait(runner, plan.settings.canaryBakeMs);
     runner.say(expectedLine(plan));
-    return { hasChanges: true, document: { ...result, ...agents, roll: plan } };
+    return { hasChanges: true, document: { ...result, ...findings, roll: plan } };
   }
   const isIdle = planned?.kind === 'nothing-to-do';
   if (isIdle) for (const line of idleLines(planned)) runner.say(line);
   return {
     hasChanges,
-    document: { ...result, ...agents, roll: null, ...(isIdle ? { cautions: planned.cautions } : {}) },
+    document: { ...result, ...findings, roll: null, ...(isIdle ? { cautions: planned.cautions } : {}) },
   };
 }
 
@@ -60,6 +61,17 @@ function sayAgents({ say }: Runner, planned: PlannedRollout | null): AgentStatus
   ))
     say(line);
   return status;
+}
+
+/** An override is only a warning, and no pending change, because `apply` does not remove it. */
+async function sayOverrides(
+  { say }: Runner,
+  target: Target | null,
+  planned: PlannedRollout | null,
+): Promise<{ readonly overrides?: OverrideReport }> {
+  const overrides = planned === null ? undefined : await target?.readOverrides?.(planned.seen);
+  for (const warning of listOverrideWarnings(overrides)) say(cautionLine(warning));
+  return overrides === undefined ? {} : { overrides };
 }
 
 function sayFinalization({ say, hints }: Runner, unfinished: readonly Operation[]): void {

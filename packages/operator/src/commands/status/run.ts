@@ -21,6 +21,8 @@ import type { ClusterStatus, NodeStatus } from '../results.js';
 import { readArchiveStatus } from './archive-status.js';
 import { readEc2Warnings } from './ec2-status.js';
 import { chooseBackupLimit, readMonitoring, readReleaseBackup } from './monitoring.js';
+import { readAppliedOverrides } from './overrides.js';
+import { listOverrideWarnings } from '../../rollout/overrides.js';
 import type { MemberSession } from '../../provisioned/session/cluster-session.js';
 import { type WithStepTexts, withStepTexts } from '../../messages/command-hints.js';
 import { observeProvisioned } from '../../provisioned/rollout/provisioned-cluster.js';
@@ -47,18 +49,20 @@ export async function runProvisioned(
       .toSorted((one, other) => Number('problems' in one) - Number('problems' in other))
       .flatMap(({ node, role }) => (role === 'silent' ? [] : node));
     const placed = cluster.nodes.filter(({ instance }) => instance !== 'none');
+    const running = { stack: managed.stack, nodes };
     const checks = [
       readEc2Warnings(session.clients.ec2Reads, placed, session.hints),
-      ...startProtectionChecks({ ...opened, session }, { stack: managed.stack, nodes }),
+      ...startProtectionChecks({ ...opened, session }, running),
     ];
-    const warnings = (await Promise.all(checks)).flat();
+    const overrides = await (definition === null ? undefined : readAppliedOverrides(session, running));
+    const warnings = [...(await Promise.all(checks)).flat(), ...listOverrideWarnings(overrides)];
     for (const warning of warnings) session.say(`warning: ${warning}`);
     session.say(formatNodeHints(session.hints));
     const monitoring = await (definition === null
       ? readReleaseBackup(session)
       : readMonitoring(session, chooseBackupLimit(definition), archive));
     const warned = { ...cluster, warnings: [...(cluster.warnings ?? []), ...warnings] };
-    return { ...details, cluster: warned, ...monitoring };
+    return { ...details, cluster: warned, ...monitoring, ...(overrides && { overrides }) };
   };
   const status = await printClusterStatus({
     ...managed,

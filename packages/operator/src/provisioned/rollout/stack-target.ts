@@ -34,6 +34,7 @@ import { observeCluster } from './observe-cluster.js';
 import { openObservedCluster } from './open-run.js';
 import { pickTemplate } from './pick-template.js';
 import { publishStoppedResize } from './publish-resize.js';
+import { readTargetOverrides } from './stack-overrides.js';
 import { listPending } from './pending-changes.js';
 import { addCautions } from './image-cautions.js';
 import { refuseFutileReplacement } from './refuse-futile.js';
@@ -129,6 +130,7 @@ export function stackTarget(session: CommandSession, stack: TargetStack): Target
       }));
       return runOrigin(plan, running, last);
     },
+    readOverrides: (seen) => readTargetOverrides(session, omitNewNodes(description), seen),
     status: hints.other('status'),
     deployment: createStackDeployment(session, stack),
   };

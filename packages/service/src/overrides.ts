@@ -1,0 +1,40 @@
+import type { ClusterConnection } from './connection.js';
+import type { ConfiguredSettings } from './data-limits.js';
+
+/** The settings of a cluster's definition. */
+export interface DefinedSettings {
+  /** Its `service.settings`. */
+  readonly service: ConfiguredSettings;
+  /** Its `clusterSettings`. */
+  readonly cluster: ConfiguredSettings;
+}
+
+/** A value inside the running service that takes precedence over a different one of the definition or its image. */
+export interface SettingOverride {
+  readonly setting: string;
+  /** Null if the service does not reveal it. Moult shows neither value if it may be a secret. */
+  readonly value: string | null;
+  /** The value of the definition or its image. */
+  readonly configured: string;
+}
+
+/** One way to reconfigure a running service. Moult reports its overrides, and never removes them. */
+export interface OverrideSource {
+  /** Completes the sentence "The setting is overridden by …", such as `ALTER SYSTEM`. */
+  readonly name: string;
+  /** `cluster`: all members have the same values, so one of them is queried. */
+  readonly scope: 'cluster' | 'member';
+  /** A sentence that says how such an override ends. */
+  readonly remedy?: string;
+  /** Whether it can override anything in these settings or their image. Pure. Omit if it always can. */
+  canOverride?(settings: DefinedSettings): boolean;
+  /**
+   * Queries one member, and changes nothing. Resolves with null if this member has no such values, for example because of its role. Rejects
+   * if they are unknown.
+   */
+  read(
+    connection: ClusterConnection,
+    node: string,
+    settings: DefinedSettings,
+  ): Promise<readonly SettingOverride[] | null>;
+}

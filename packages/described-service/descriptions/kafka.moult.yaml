@@ -135,8 +135,11 @@ create:
     4.4.0:
       maven: { file: kafka/jars-4.4.0.txt }
       sha256: eb3591131b08dbfda4711490a628bccae6f24614f6b067a7c4cc289a6f79c604
+  files:
+    kafka-admin: { file: kafka/kafka-admin.sh }
+    kafka-tool: { file: kafka/kafka-tool.sh }
   install: { file: kafka/install.sh }
-  test: kafka-tool StorageTool random-uuid
+  test: { file: kafka/test.sh }
   ports: { peers: [9093, 9094], clients: [9092] }
   allNodesVote: true
   certificates: true

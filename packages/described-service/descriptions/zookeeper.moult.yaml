@@ -75,10 +75,7 @@ create:
   login: { user: application, password: APPLICATION_PASSWORD }
   configure: { file: zookeeper/configure.sh }
   bootstrap: touch "$MOULT_DATA/initialize"
-  start: |
-    exec java -XX:MaxRAMPercentage=50 -XX:+ExitOnOutOfMemoryError -cp '/opt/zookeeper/conf:/opt/zookeeper/lib/*' \
-      -Dzookeeper.fips-mode=false -Djava.security.auth.login.config="$MOULT_CONFIG/server.jaas" \
-      org.apache.zookeeper.server.quorum.QuorumPeerMain "$MOULT_CONFIG/zoo.cfg"
+  start: { file: zookeeper/start.sh }
   initialize: { file: zookeeper/initialize.sh }
   protections:
     marker:

@@ -14,7 +14,7 @@ let folder: string;
 // The stand-ins for the programs that start a client print their arguments, and then their input.
 beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), 'moult-zookeeper-'));
-  for (const name of ['run-as', 'setpriv', 'zookeeper-cli', 'zkCli.sh'])
+  for (const name of ['java', 'run-as', 'setpriv', 'zookeeper-cli', 'zkCli.sh'])
     await writeFile(join(folder, name), `#!/bin/sh\necho "${name} $*"\ncat\n`, { mode: 0o755 });
   for (const name of ['ADMIN_PASSWORD', 'APPLICATION_PASSWORD']) await writeFile(join(folder, name), name);
   return () => rm(folder, { recursive: true });
@@ -67,6 +67,25 @@ test("Moult's lines come last, so that a setting replaces only the keys that are
 
 test.each(['superUser', 'superUser.1', 'superUsers'])('the setting %s is reserved', (key) => {
   expect(key).toMatch(reserved);
+});
+
+test("the server gets jute.maxbuffer as a system property, and then the user's JVM options", async () => {
+  const start = () => run(create?.start.replaceAll('/etc/zookeeper', folder));
+  await configure();
+  expect(start()).not.toMatch(/jute|jvm\.options/);
+  await configure({ 'jute.maxbuffer': 4194304 });
+  await writeFile(join(folder, 'jvm.options'), '-Xmx1g\n');
+  expect(start()).toContain(`Error -Djute.maxbuffer=4194304 @${folder}/jvm.options -cp`);
+});
+
+test('a jute.maxbuffer that the server would ignore fails the build', async () => {
+  const [, check] = create?.install.split('\n\n') ?? [];
+  for (const settings of [{}, { 'jute.maxbuffer': 4194304 }, { 'jute.maxbuffer': '0x400000' }]) {
+    await configure(settings);
+    expect(run(check)).toBe('');
+  }
+  await configure({ 'jute.maxbuffer': '4M' });
+  expect(run(`(${check ?? ''}\n) || echo "exit $?"`)).toMatch(/number of bytes.*\nexit 1/);
 });
 
 const protect = 'create /moult\ncreate /moult/keep\nsetAcl /moult sasl:admin:cdrwa,world:anyone:r\n';

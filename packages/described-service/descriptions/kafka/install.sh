@@ -31,28 +31,4 @@ END
 chmod -R u=rwX,go=rX /opt/kafka
 chmod -f a+x /opt/kafka/bin/*.sh || [ "$MOULT_DOWNLOAD_KIND" = maven ]
 
-cat >/usr/local/bin/kafka-tool <<'END'
-#!/bin/sh
-# kafka-tool TOOL ARGUMENT...: runs one of Kafka's tools, such as TopicCommand.
-set -eu
-# Release by release, the tools move from the server's jar to the package org.apache.kafka.tools.
-path=$(grep -haoE "kafka/(admin|tools)/$1[.]class" /opt/kafka/libs/kafka_2*.jar | sed -n 1p)
-path=${path:-org/apache/kafka/tools/$1.class}
-shift
-exec java -Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dorg.slf4j.simpleLogger.defaultLogLevel=warn \
-  -cp '/opt/kafka/libs/*' "$(echo "${path%.class}" | tr / .)" "$@"
-END
-
-cat >/usr/local/bin/kafka-admin <<'END'
-#!/bin/sh
-# kafka-admin TOOL ARGUMENT...: runs a tool against this node's cluster as a super user. Run it as the user kafka.
-set -eu
-properties=${MOULT_CONFIG:-/run/moult-service/config}/client.properties
-servers=$(sed -n 's/^bootstrap.servers=//p' "$properties")
-tool=$1
-shift
-option=--command-config
-[ "$tool" != LeaderElectionCommand ] || option=--admin.config
-exec kafka-tool "$tool" --bootstrap-server "$servers" "$option" "$properties" "$@"
-END
-chmod 755 /usr/local/bin/kafka-tool /usr/local/bin/kafka-admin
+ln -s /usr/lib/moult/files/kafka-tool /usr/lib/moult/files/kafka-admin /usr/local/bin

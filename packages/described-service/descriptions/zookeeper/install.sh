@@ -1,4 +1,11 @@
 # Installs ZooKeeper's jars, from Apache's archive or from Maven Central, and the command zookeeper-cli.
+
+# ZooKeeper would ignore a size such as 4M.
+if ! jq -e '.["jute.maxbuffer"] // 1 | tostring | test("^([1-9][0-9]{0,8}|0x[0-9a-fA-F]{1,7})$")' "$MOULT_SETTINGS" >/dev/null; then
+  echo 'the setting jute.maxbuffer must be a number of bytes below 1000000000, such as 4194304'
+  exit 1
+fi
+
 mkdir -p /usr/share/man/man1 /opt/zookeeper/lib /opt/zookeeper/conf
 apt-get -q install -y --no-install-recommends default-jre-headless
 case $MOULT_DOWNLOAD_KIND in

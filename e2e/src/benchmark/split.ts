@@ -42,6 +42,7 @@ const kinds: Readonly<Record<StepName, 'bootMs' | 'stateMs' | 'serviceMs' | null
   'before-run': null,
   'before-stop': null,
   'after-start': null,
+  'after-catch-up': null,
   'after-run': null,
   'undo-calls': null,
   'set-guard': null,

@@ -8,6 +8,7 @@ server:
 upgrades: ['3.3+ -> newer']
 rollbacks: ['3.3+ -> older']
 timeout: 30s
+restartTime: 30s
 
 programs:
   kafka:
@@ -66,6 +67,39 @@ caughtUp:
   ask: { own: { program: kafka, run: [partitions], as: pairs, when: has(node.broker) } }
   checks:
     - { that: "!has(node.broker) || own.behind == ''", otherwise: replicas are not in sync, show: own.behind }
+progress:
+  ask: { work: { program: kafka, run: [progress], as: pairs, when: has(node.broker) } }
+  measures:
+    - { rises: work.recoveredMiB, unit: MiB of logs recovered }
+    - { falls: work.behindMiB, unit: MiB to copy }
+# A broker that returns leads nothing. Kafka corrects that only every five minutes, or never without auto.leader.rebalance.enable.
+afterCatchUp:
+  elect-preferred-leaders: { program: kafka, run: [elect], when: has(node.broker), optional: true }
+
+data:
+  ask: { all: { program: kafka, run: [survey], as: pairs, shared: true, when: has(node.broker) } }
+  summary: all.summary
+  checks:
+    - name: offline-partitions
+      that: all.offline == ''
+      otherwise: partitions are offline
+      show: all.offline
+      unavailable: true
+    - name: under-min-isr-partitions
+      that: all.underMinimum == ''
+      otherwise: partitions reject writes with acks=all, because they are below min.insync.replicas
+      show: all.underMinimum
+      unavailable: true
+    - name: lagging-broker
+      that: "!('behind-' + node.id in all)"
+      otherwise: its replicas are not in sync
+      show: all['behind-' + node.id]
+      perMember: true
+    - { name: reassignment, that: "all.moving == ''", otherwise: a reassignment is running, show: all.moving }
+    - name: leftover-throttle
+      that: all.throttled == ''
+      otherwise: topics have a replication throttle without a reassignment, which can keep a broker from catching up
+      show: all.throttled
 
 # Writes to the topic "moult" measure downtime. It has its own minimum, because with an inherited one of 3 it would block every broker.
 beforeRun:
@@ -103,6 +137,15 @@ onlyCopies:
     when: has(node.broker)
     match: '^(?<name>\S+) (?<detail>\d+ of \d+ partitions)$'
   items: answer
+
+overrides:
+  - source: a dynamic broker configuration
+    list:
+      program: kafka
+      run: [dynamic-configs]
+      when: has(node.broker)
+      match: '^(?<name>\S+)(\tvalue=(?<value>[^\t\n]*))?(\tconfigured=(?<configured>.*))?$'
+    remedy: To remove it, run kafka-admin ConfigCommand --alter --delete-config for that broker, or with --entity-default.
 
 # Every created node is both controller and broker.
 create:

@@ -5,6 +5,7 @@ import type { ObservationFocus, ObservedService, UnsafeSetting } from '@moult/ro
 import { succeeds } from './files.js';
 import type { Description } from './format/description.js';
 import type { LoadedDescription } from './format/load.js';
+import { combineData } from './members/data-health.js';
 import { type QueryContext, queryMembers, statusOnly, type Unknown } from './members/query.js';
 import type { MemberState } from './members/state.js';
 import { cautionsOf, nameLevelFact, nameUpgradeFact } from './rules.js';
@@ -24,6 +25,8 @@ export async function observeService(
     { maxLag: focus?.maxLag },
   );
   const answered = states.filter((state) => state.kind === 'answered');
+  const data = combineData(answered.flatMap((state) => state.data ?? []));
+  const work = answered.flatMap((state) => state.work ?? []);
   return {
     members: states.map(({ node, ...state }) => ({
       node,
@@ -31,6 +34,8 @@ export async function observeService(
       answer: state.kind === 'silent' ? state : toAnswer(state, context),
     })),
     guard: { kind: 'not-needed' },
+    ...(data && { data }),
+    ...(work.length > 0 && { work }),
     cautions: [
       ...cautionsOf(loaded),
       ...(focus === undefined ? listWarnings(answered, connection.nodes) : []),

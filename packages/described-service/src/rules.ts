@@ -42,6 +42,7 @@ export function rulesOf({ name, path, description, digest }: LoadedDescription):
 
 function traitsOf(description: Description): Omit<ServiceTraits, 'name'> {
   const { leader, handOver, snapshot, electionTimeout, timeout, safeToStop, unproved = [] } = description;
+  const { restartTime } = description;
   const calls = listCalls(description);
   const leadership = handOver === undefined ? 'election' : 'transfer';
   return {
@@ -52,6 +53,7 @@ function traitsOf(description: Description): Omit<ServiceTraits, 'name'> {
     plainVersions: true,
     ...(calls.length > 0 && { calls }),
     ...(safeToStop !== undefined && { checksStop: true }),
+    ...(restartTime !== undefined && { restartMs: goDurationMs(restartTime) ?? 0 }),
     ...(timeout !== undefined && { queryMs: queryMsOf(description) }),
   };
 }

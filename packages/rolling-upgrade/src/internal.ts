@@ -28,6 +28,7 @@ export { describeDowntime, type Downtime } from './model/downtime.js';
 export { listDowntime } from './plan/downtime.js';
 export type { StateAtRisk } from './model/state-at-risk.js';
 export type { ObservedAgent } from './model/agent.js';
+export type { DataFinding, DataHealth } from './model/data-health.js';
 export type { AbsenceLimit, DataRepair, DataRepairSchedule } from './model/data-repair.js';
 export { listOutlasted } from './plan/catch-up.js';
 export { isShort, toRebuildGroup, weakestGroup } from './model/groups.js';

@@ -10,6 +10,7 @@ import { clusterNameInvariants } from './data/cluster-names.js';
 import { cassandraDataRepairInvariants } from './data/cassandra-data-repairs.js';
 import { cassandraInvariants } from './data/cassandra.js';
 import { consulAgentInvariants } from './data/consul-agents.js';
+import { dataHealthInvariants } from './data/data-health.js';
 import { definitionInvariants } from './data/definitions.js';
 import { carriedFileInvariants } from './data/carried-files.js';
 import { openSearchInvariants } from './data/opensearch.js';
@@ -137,6 +138,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...distanceInvariants,
   ...failingMemberInvariants,
   ...kafkaInvariants,
+  ...dataHealthInvariants,
   ...isolationInvariants,
   ...roleInvariants,
   ...busyClusterInvariants,

@@ -44,6 +44,7 @@ const steps: Readonly<Record<Exclude<StepName, DataStep | RootStep>, string>> = 
   'before-run': "sends a description's `beforeRun`",
   'before-stop': 'waits for `safeToStop`, and sends `beforeStop`',
   'after-start': 'undoes `beforeStop`, and sends `afterStart`',
+  'after-catch-up': 'sends `afterCatchUp`',
   'after-run': 'sends `afterRun`',
   'undo-calls': 'undoes the calls that are still in effect',
   'start-service': 'starts the service',

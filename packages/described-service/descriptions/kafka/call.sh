@@ -76,10 +76,10 @@ find_class() {
   tr / . <<<"${path%.class}"
 }
 
-# run_tool TOOL OPTION ARGUMENT...: OPTION is the tool's option for the client properties.
+# run_tool TOOL OPTION ARGUMENT...: OPTION is the tool's option for the client properties. $tool_seconds may limit its time.
 run_tool() {
   find_client_settings
-  as_kafka "$process/exe" -Xmx512m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$(argument_after '-cp|-classpath')" \
+  as_kafka ${tool_seconds:+timeout "$tool_seconds"} "$process/exe" -Xmx512m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$(argument_after '-cp|-classpath')" \
     "$(find_class "$1")" --bootstrap-server "${bootstrap_servers:-$SERVER}" "$2" "$client_properties" "${@:3}"
 }
 
@@ -108,10 +108,11 @@ read_topics='
   }
   function has(ids, one) { return index("," ids ",", "," one ",") > 0 }
   function count(ids,    parts) { return split(ids, parts, ",") }
-  function add(kind,    group) {
+  function add(kind,    group, partition) {
     group = field("Topic") ~ /^__/ ? "internal" : "own"
+    partition = field("Partition")
     added[kind]++
-    found[kind, group, ++size[kind, group]] = field("Topic") "-" field("Partition")
+    found[kind, group, ++size[kind, group]] = field("Topic") (partition == "" ? "" : "-" partition)
   }
   # Ten examples are enough for a message, and the size of an answer is limited. The internal topics come last.
   function print_list(kind,    own, i) {
@@ -159,6 +160,104 @@ classify_partitions() {
     }'
 }
 
+# Prints the totals of the whole cluster, and these lists:
+#   offline       partitions without a leader
+#   underMinimum  partitions that have lost in-sync replicas, and now have fewer than min.insync.replicas
+#   moving        partitions that are being reassigned
+#   throttled     topics with throttled replicas, of which no partition is being reassigned
+#   behind-ID     for each broker that has any, the partitions whose replica there is not in sync
+survey_partitions() {
+  run_tool TopicCommand --command-config --describe | awk -F '\t' "$read_topics"'
+    function end_topic(    line) {
+      line = $0
+      $0 = throttled_topic
+      if (throttled_topic != "") add("throttled")
+      $0 = line
+    }
+
+    /^Topic:/ {
+      end_topic()
+      throttled_topic = /[.]replication[.]throttled[.]replicas=[0-9*]/ ? $0 : ""
+    }
+    field("Partition") == "" { next }
+    {
+      total++
+      adding = field("Adding Replicas")
+      if ((adding field("Removing Replicas")) != "") {
+        add("moving")
+        throttled_topic = ""
+      }
+      # A replica that a reassignment adds is expected to be behind.
+      lagging = 0
+      for (i = split(field("Replicas"), ids, ","); i > 0; i--) {
+        led[ids[i]] += 0
+        if (has(field("Isr"), ids[i]) || has(adding, ids[i])) continue
+        add("behind-" ids[i])
+        lagging++
+      }
+      if (field("Leader") !~ /^[0-9]/) {
+        add("offline")
+        next
+      }
+      led[field("Leader")]++
+      if (lagging) under_replicated++
+      if (lagging && count(field("Isr")) < minimum) add("underMinimum")
+    }
+    END {
+      end_topic()
+      print_list("offline")
+      print_list("underMinimum")
+      print_list("moving")
+      print_list("throttled")
+      for (id in led) {
+        if (added["behind-" id]) print_list("behind-" id)
+        for (i = ++brokers; i > 1 && sorted[i - 1] > id + 0; i--) sorted[i] = sorted[i - 1]
+        sorted[i] = id + 0
+      }
+      printf "summary=%d partitions, %d offline, %d under-replicated", total, added["offline"], under_replicated
+      for (i = 1; i <= brokers; i++) printf "%s %d leads %d", (i == 1 ? "; broker" : ", broker"), sorted[i], led[sorted[i]]
+      print ""
+    }'
+}
+
+# Prints how much a starting broker has read from its disk, or else how much smaller its replicas are than the largest ones.
+measure_progress() {
+  if is_port_closed; then
+    as_kafka cat "$process/io" | awk '$1 == "read_bytes:" { printf "recoveredMiB=%d\n", $2 / 2 ^ 20 }'
+    return
+  fi
+  # The tool waits for every broker, and the check of this one must not wait that long. Each record is one object of its JSON.
+  tool_seconds=15 run_tool LogDirsCommand --command-config --describe | tr '{' '\n' | awk -v id="${node_id:?}" '
+    function value_of(key) { return match($0, "\"" key "\":[^,}]*") ? substr($0, RSTART + length(key) + 3, RLENGTH - length(key) - 3) : "" }
+
+    value_of("broker") != "" { broker = value_of("broker") }
+    value_of("partition") != "" {
+      partition = value_of("partition")
+      size = value_of("size") + 0
+      if (size > largest[partition]) largest[partition] = size
+      if (broker == id) {
+        own[partition] = size
+        is_listed = 1
+      }
+    }
+    END {
+      for (partition in own) behind += largest[partition] - own[partition]
+      if (is_listed) printf "behindMiB=%d\n", behind / 2 ^ 20
+    }'
+}
+
+# Safety rule: only preferred leaders are elected, because an unclean election loses records. A preferred replica that is not in sync keeps
+# following, which the tool reports as an error.
+elect_preferred_leaders() {
+  local output
+  output=$(run_tool LeaderElectionCommand --admin.config --election-type preferred --all-topic-partitions 2>&1) && return
+  if grep -q '^Error completing' <<<"$output"; then
+    output=$(grep '^Error completing' <<<"$output" | grep -v PreferredLeaderNotAvailableException) || return 0
+  fi
+  sed -n 1,3p <<<"$output"
+  return 1
+}
+
 # list_needing_others IDS: prints the partitions that work now, and would not with only these brokers.
 #
 # An offline partition is not listed, even if a crashing broker has its only current copy. A stop keeps that copy, and may be the only way
@@ -187,6 +286,38 @@ list_only_copies() {
       if ($8 == id && !lost[$2]++) topics[++count] = $2
     }
     END { for (i = 1; i <= count; i++) print topics[i], lost[topics[i]], "of", partitions[topics[i]], "partitions" }'
+}
+
+# Prints a line for each setting that a dynamic value overrides on this broker, with that value and the one in the broker's file.
+#
+# A value also overrides its synonyms, as log.retention.ms does log.retention.hours. Kafka hides the value of a password.
+list_dynamic_configs() {
+  run_tool ConfigCommand --command-config --describe --all --entity-type brokers --entity-name "${node_id:?}" | awk '
+    /configs for broker/ { is_answered = 1 }
+    / synonyms=[{]DYNAMIC_/ {
+      is_hidden = / sensitive=true /
+      # Each synonym is SOURCE:NAME=VALUE, and the first one counts. A value may contain commas.
+      sub(/^.* synonyms=[{]/, "")
+      sub(/[}]$/, "")
+      gsub(/, [A-Z_]+_CONFIG:/, "\n&")
+      count = split($0, synonyms, "\n, ")
+      for (i = 1; i <= count; i++) {
+        setting = substr(synonyms[i], index(synonyms[i], ":") + 1)
+        name = substr(setting, 1, index(setting, "=") - 1)
+        value = substr(setting, length(name) + 2)
+        if (i == 1) {
+          dynamic_name = name
+          dynamic_value = value
+        }
+        if (!(name in running))
+          running[name] = is_hidden ? "" : "\tvalue=" (name == dynamic_name ? "" : dynamic_name "=") dynamic_value
+        if (synonyms[i] ~ /^STATIC_/) in_file[name] = "\tconfigured=" value
+      }
+    }
+    END {
+      if (!is_answered) exit 1
+      for (name in running) print name running[name] in_file[name]
+    }'
 }
 
 # Prints the highest min.insync.replicas of the brokers, and the value that they all have once eligible leader replicas are enabled.
@@ -260,6 +391,10 @@ quorum) run_tool MetadataQuorumCommand --command-config describe --replication ;
 features) run_tool FeatureCommand --command-config describe ;;
 partitions) classify_partitions ;;
 partitions-without) list_needing_others "$1" ;;
+dynamic-configs) list_dynamic_configs ;;
+survey) survey_partitions ;;
+progress) measure_progress ;;
+elect) elect_preferred_leaders ;;
 only-copies) list_only_copies "$1" ;;
 create-topic) create_topic "$@" ;;
 write) run_tool ConsoleProducer --producer.config --topic moult --sync --request-required-acks all ;;

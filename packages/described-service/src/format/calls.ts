@@ -83,6 +83,14 @@ const undoable = timed.extend({ undo: change.exactOptional().describe('Reverts t
 /** The calls after a node's start or after a run, by name. */
 export const callsAfter: OptionalChanges = z.record(name, undoable).exactOptional();
 
+/** The calls after a node has caught up, by name. */
+export const callsAfterCatchUp: OptionalChanges = z
+  .record(
+    name,
+    timed.extend({ optional: z.boolean().exactOptional().describe('The run continues if the call fails.') }),
+  )
+  .exactOptional();
+
 /** The calls before a node's stop or before a run, by name. */
 export const callsBefore: OptionalChanges = z
   .record(

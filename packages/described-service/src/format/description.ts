@@ -31,6 +31,7 @@ export interface Change extends Call {
   readonly timeout?: string;
   readonly save?: Call & { readonly value: string };
   readonly undo?: Call;
+  readonly optional?: boolean;
 }
 
 /** A condition, with the message and the values to show if it does not hold. */
@@ -58,16 +59,33 @@ interface UpgradeChecklist extends Checklist {
   readonly checks: readonly (Check & { readonly steps: readonly string[] })[];
 }
 
+/** The checks of the data that `status` reports. They block nothing. */
+export interface DataChecklist extends Checklist {
+  readonly summary?: string;
+  readonly checks: readonly (Check & {
+    readonly name: string;
+    readonly unavailable?: boolean;
+    readonly perMember?: boolean;
+  })[];
+}
+
+/** The measures that show whether a returning member is catching up. Each has either `falls` or `rises`. */
+export interface ProgressMeasures {
+  readonly ask?: Queries;
+  readonly measures: readonly { readonly falls?: string; readonly rises?: string; readonly unit: string }[];
+}
+
 /** The keys of the calls around a run or a node's restart, with the engine's step for each. */
 export const changePoints = [
   ['beforeRun', 'before-run'],
   ['beforeStop', 'before-stop'],
   ['afterStart', 'after-start'],
+  ['afterCatchUp', 'after-catch-up'],
   ['afterRun', 'after-run'],
 ] as const;
 
 /** The keys that may have read-only calls of their own. */
-export const sections = ['safeToStop', 'caughtUp', 'safeToUpgrade', 'finalize'] as const;
+export const sections = ['safeToStop', 'caughtUp', 'safeToUpgrade', 'finalize', 'data'] as const;
 
 /** A key that may have read-only calls of its own. */
 export type Section = (typeof sections)[number];
@@ -134,6 +152,9 @@ export interface Description extends Readonly<
   readonly roles?: Readonly<Record<string, string>>;
   readonly safeToStop?: StopChecklist;
   readonly caughtUp?: Checklist;
+  readonly progress?: ProgressMeasures;
+  readonly data?: DataChecklist;
+  readonly restartTime?: string;
   readonly safeToUpgrade?: UpgradeChecklist;
   readonly directories?: readonly string[];
   readonly finalize?: {

@@ -16,14 +16,14 @@ export interface Problem {
 
 /** The keys that hold a call, a condition, a value, a list and plain text. */
 const callPlace =
-  /^(((safeToStop(\.fromPeer)?|caughtUp|safeToUpgrade|finalize)\.)?ask\.[^.]+|needs\.\d+\.(list|test)|(onlyCopies|overrides\.\d+)\.list|handOver|snapshot|marker\.\w+|finalize\.call|(before|after)\w+\.[^.]+(\.save|\.undo)?)$/;
+  /^(((safeToStop(\.fromPeer)?|caughtUp|safeToUpgrade|progress|data|finalize)\.)?ask\.[^.]+|needs\.\d+\.(list|test)|(onlyCopies|overrides\.\d+)\.list|handOver|snapshot|marker\.\w+|finalize\.call|(before|after)\w+\.[^.]+(\.save|\.undo)?)$/;
 const conditionPlace =
   /^(healthy\.\d+|roles\..+|starting|finalize\.done|\w+(\.fromPeer)?\.checks\.\d+\.that)$/;
 const valuePlace =
-  /^(version|leader|position|member|same|(voters|members|directories|needs\.\d+\.items)\.\d+|(requires\.\d+|marker\.read|before\w+\.[^.]+\.save)\.value|\w+(\.fromPeer)?\.checks\.\d+\.show|finalize\.levels\..+|overrides\.\d+\.values)$/;
+  /^(version|leader|position|member|same|(voters|members|directories|needs\.\d+\.items)\.\d+|(requires\.\d+|marker\.read|before\w+\.[^.]+\.save)\.value|\w+(\.fromPeer)?\.checks\.\d+\.show|finalize\.levels\..+|overrides\.\d+\.values|data\.summary|progress\.measures\.\d+\.(falls|rises))$/;
 const listPlace = /^(safeToStop\.downtime\.\d+|onlyCopies)\.items$/;
 const textPlace =
-  /^((cautions|noQuorum)\.\d+|(requires|safeToStop\.downtime)\.\d+\.because|\w+(\.fromPeer)?\.checks\.\d+\.otherwise|overrides\.\d+\.(source|remedy))$/;
+  /^((cautions|noQuorum)\.\d+|(requires|safeToStop\.downtime)\.\d+\.because|\w+(\.fromPeer)?\.checks\.\d+\.otherwise|overrides\.\d+\.(source|remedy)|progress\.measures\.\d+\.unit)$/;
 
 /** Checks the cross-references of a description that has passed the schema. Pure. */
 export function referenceProblems(description: Description): readonly Problem[] {
@@ -146,7 +146,7 @@ function variablesAt([key = '', inner]: readonly string[], description: Descript
 function variablesOfKey(key: string, description: Description): readonly string[] {
   if (key === 'needs') return ['list', 'answer'];
   if (/^(marker|before|onlyCopies|overrides)/.test(key)) return ['answer'];
-  const section = sections.find((one) => one === key);
+  const section = [...sections, 'progress' as const].find((one) => one === key);
   const calls = Object.entries({ ...description.ask, ...(section && description[section]?.ask) });
   const names = calls.flatMap(([name, call]) => (key !== 'when' || isPlain(call) ? name : []));
   return [

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import {
   callsAfter,
+  callsAfterCatchUp,
   callsBefore,
   changeSchema,
   conditionalChange,
@@ -36,6 +37,32 @@ const upgrades = z.array(z.string(upgrade).regex(/^\d+\.\d+\+? *-> *(\d+\.(\d+|x
 const check = z.strictObject({ that: condition, otherwise: z.string().min(1), show: path.exactOptional() });
 
 const checklist = z.strictObject({ ask: ownQueries, checks: z.array(check).min(1) });
+
+const data = checklist.extend({
+  summary: path.exactOptional().describe('A text with the totals.'),
+  checks: z
+    .array(
+      check.extend({
+        name: name.describe('Identifies the finding in JSON.'),
+        unavailable: z
+          .boolean()
+          .exactOptional()
+          .describe('A failure means that clients cannot use some data.'),
+        perMember: z.boolean().exactOptional().describe('The check is made for each member, which it names.'),
+      }),
+    )
+    .min(1),
+});
+
+const measure = z
+  .strictObject({
+    falls: path.exactOptional().describe('A number that falls while the member catches up.'),
+    rises: path.exactOptional().describe('A number that rises while the member catches up.'),
+    unit: z.string().min(1).describe('Follows the number in messages, such as "MiB to copy".'),
+  })
+  .refine((one) => 'falls' in one !== 'rises' in one, 'needs either falls or rises');
+
+const progress = z.strictObject({ ask: ownQueries, measures: z.array(measure).min(1) });
 
 const downtime = z
   .array(z.strictObject({ items: condition, because: z.string().min(1) }))
@@ -167,6 +194,11 @@ export const descriptionSchema: z.ZodType<Description> = z.strictObject({
     .exactOptional()
     .describe('Must hold for a node right before it is stopped.'),
   caughtUp: checklist.exactOptional().describe('Must hold for a replaced node before the run continues.'),
+  progress: progress.exactOptional().describe('Extends the deadlines while a returning member catches up.'),
+  data: data.exactOptional().describe('What `status` reports about the data. It blocks nothing.'),
+  restartTime: durationUpTo('24h')
+    .exactOptional()
+    .describe("How long a member usually takes to stop, start and rejoin, for a plan's estimate."),
   safeToUpgrade: checklist
     .extend({ checks: z.array(check.extend({ steps: upgrades.min(1) })).min(1) })
     .exactOptional()
@@ -179,6 +211,7 @@ export const descriptionSchema: z.ZodType<Description> = z.strictObject({
   beforeRun: callsBefore.describe('Calls before the first node, which are undone at the end.'),
   beforeStop: callsBefore.describe('Calls before a node is stopped, which are undone after its start.'),
   afterStart: callsAfter.describe('Calls after a node has started, before its health is checked.'),
+  afterCatchUp: callsAfterCatchUp.describe('Calls after a node has passed its health checks.'),
   afterRun: callsAfter.describe('Calls after the last node.'),
   finalize: z
     .strictObject({

@@ -66,6 +66,11 @@ export class ChangeSender {
       { key: `${lease.token} ${JSON.stringify([name, act, node])}`, change, node, send },
       lease,
     );
+    if (outcome.kind === 'refused' && change.optional === true)
+      return done({
+        skipped: 'yes',
+        says: `warning: the optional call ${name} has failed: ${outcome.because}`,
+      });
     return outcome.kind === 'done' ? outcome : { ...outcome, because: `${act} ${name}: ${outcome.because}` };
   }
 

@@ -23,6 +23,7 @@ import { awaitRespondents } from './await-respondents.js';
 import { checkDirectories } from './directories.js';
 import { type CallInput, callText, DescribedMember } from './member.js';
 import { findNoQuorum, needsMajority } from './no-quorum.js';
+import { measureProgress } from './progress.js';
 import { judgeSection } from './sections.js';
 import { deriveState, type MemberState } from './state.js';
 
@@ -142,7 +143,7 @@ async function queryEach(
   return Promise.all(
     collected.map(async (one, at) => {
       const plain = await reaching[at];
-      const state = 'member' in one ? await conclude(context, one, focus) : one;
+      const state = 'member' in one ? await concludeWithProgress(context, one, focus) : one;
       return { state, ...(plain !== undefined && 'member' in plain && { respondent: plain }) };
     }),
   );
@@ -210,7 +211,20 @@ function canAnswer(
 ): boolean {
   if (section === 'safeToStop')
     return isStarting !== true && (restarts === undefined || safeToStop?.fromPeer === undefined);
-  return section !== 'caughtUp' || (isStarting !== true && restarts === undefined);
+  return !['caughtUp', 'data'].includes(section) || (isStarting !== true && restarts === undefined);
+}
+
+async function concludeWithProgress(
+  context: QueryContext,
+  collected: Collected,
+  focus: ObservationFocus | undefined,
+): Promise<MemberState | Unknown> {
+  const state = await conclude(context, collected, focus);
+  if (state.kind === 'silent' || focus?.returning.includes(state.node) !== true) return state;
+  return {
+    ...state,
+    work: await measureProgress(context.description, collected, state, queryLimits(context)),
+  };
 }
 
 async function conclude(

@@ -3,6 +3,7 @@ import type { Description, Section } from '../format/description.js';
 import { type Answers, testCondition, valueAt } from '../format/expression.js';
 import { type Respondent, toAnswers } from './collect.js';
 import { addVersion, failedChecks, findDowntime } from './conclude.js';
+import { judgeData, reportUncheckedData } from './data-health.js';
 import type { MemberState } from './state.js';
 
 /** Evaluates a key that has calls of its own. Safety rule: a check whose call has failed does not hold. Pure. */
@@ -21,6 +22,8 @@ export function judgeSection(
     );
   const answers = addVersion(description, toAnswers(respondent));
   const redact = (text: string): string => respondent.member.redact(text);
+  if (section === 'data' && description.data !== undefined)
+    return { data: judgeData(description.data, answers, respondent.member) };
   if ('done' in given) {
     const result = testCondition(answers, given.done);
     return {
@@ -60,6 +63,7 @@ function judgeUnchecked(
   because: string,
 ): Partial<MemberState> {
   if (section === 'safeToUpgrade') return { safeToUpgrade: safeToUpgrade?.checks.map(() => because) ?? [] };
+  if (section === 'data') return { data: reportUncheckedData(because) };
   if (section === 'finalize') return { finalize: because };
   const listsDowntime = section === 'safeToStop' && safeToStop?.downtime !== undefined;
   return { [section]: [because], ...(listsDowntime && { whyDowntimeUnknown: because }) };

@@ -1,4 +1,10 @@
-import { type Downtime, type MemberProblem, quorumOf } from '@moult/rolling-upgrade/internal';
+import {
+  type DataHealth,
+  type Downtime,
+  type MemberProblem,
+  type MemberWork,
+  quorumOf,
+} from '@moult/rolling-upgrade/internal';
 import type { Description } from '../format/description.js';
 import type { Answers } from '../format/expression.js';
 import type { NodeFinder } from './addresses.js';
@@ -41,6 +47,10 @@ export interface MemberState extends Omit<Reported, 'leader'> {
   readonly finalize?: boolean | string;
   /** For each feature of `finalize.levels` that could be read and rules out a release series, the oldest series that supports it. */
   readonly levels?: Readonly<Record<string, string>>;
+  /** The results of the checks under `data`. Omitted if they were not made. */
+  readonly data?: DataHealth;
+  /** The measures under `progress`. Omitted unless a run waits for this member to catch up. */
+  readonly work?: readonly MemberWork[];
   /** The value of the marker in its own data. */
   readonly marker?: string | undefined;
 }

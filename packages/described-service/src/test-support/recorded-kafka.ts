@@ -17,6 +17,8 @@ export function readRecording(name: string): Promise<string> {
 export interface KafkaScene {
   /** Output by the class name of a tool. Null makes the tool fail without output. */
   readonly tools?: Readonly<Record<string, string | null>>;
+  /** The tools that exit with 1 after their output. */
+  readonly failing?: readonly string[];
   readonly controllerRoles?: string;
   readonly logDirectories?: readonly string[];
   readonly release?: string;
@@ -41,7 +43,7 @@ const java = `#!/bin/sh
 echo "$*" >>../../commands
 echo "$(basename "$(dirname "$PWD")") $*" >>../../calls
 for word; do
-  case $word in *kafka.tools.* | kafka.admin.*) exec cat "\${word##*.}" ;; esac
+  case $word in *kafka.tools.* | kafka.admin.*) cat "\${word##*.}" && [ ! -e "\${word##*.}.fails" ]; exit ;; esac
 done
 exit 1
 `;
@@ -73,6 +75,7 @@ async function createProcess(folder: string, id: string, scene: KafkaScene): Pro
   };
   for (const [name, text] of Object.entries(tools))
     if (text !== null) await writeFile(join(folder, 'cwd', name), text);
+  for (const name of scene.failing ?? []) await writeFile(join(folder, 'cwd', `${name}.fails`), '');
   await writeFile(join(folder, 'exe'), java, { mode: 0o755 });
   await createLiveFiles(folder, id, scene);
   await writeFile(join(folder, 'cgroup'), `0::${scene.controlGroup ?? unitGroup}\n`);
@@ -93,6 +96,7 @@ async function createProcess(folder: string, id: string, scene: KafkaScene): Pro
 async function createLiveFiles(folder: string, id: string, scene: KafkaScene): Promise<void> {
   if (scene.exited?.includes(id) !== true)
     await writeFile(join(folder, 'cmdline'), 'java\0-cp\0libs/*\0kafka.Kafka\0server.properties\0');
+  await writeFile(join(folder, 'io'), 'rchar: 59635211\nread_bytes: 7340032\n');
   // Port 9092 is 2384, and the controller's port 9093 opens first.
   const port = scene.starting?.includes(id) === true ? '2385' : '2384';
   await writeFile(join(folder, 'net/tcp'), `0: 00000000:${port} 00000000:0000 0A 00000000:00000000\n`);

@@ -8,8 +8,9 @@ import {
   warningsOf,
 } from '@moult/rolling-upgrade/internal';
 import { formatAgents, summariseAgents } from '../messages/agent-lines.js';
+import { formatData } from '../messages/data-lines.js';
 import { formatDataRepairs, summariseDataRepairs } from '../messages/data-repair-lines.js';
-import { leadershipLine, leadershipOf } from '../messages/leadership.js';
+import { formatHeadline } from '../messages/leadership.js';
 import { cautionLine } from '../messages/plan-lines.js';
 import { renameRoles, type RoleNames } from '../messages/role-names.js';
 import { formatNodeHints } from '../messages/ssh-command.js';
@@ -26,25 +27,31 @@ export async function describeMembers(session: AdoptedSession, progress: Progres
   const roles = session.opened.roleNames;
   await sayUnencryptedSnapshots(join(account.folder, cluster.name), account.say);
   const seen = await observeAdopted(session);
-  const { members, cautions = [] } = seen.service;
+  const { members, cautions = [], data } = seen.service;
   for (const { node, answer } of members) {
     const instance = cluster.nodes.find(({ name }) => name === node)?.instance ?? '';
     account.say(
       `${node}  ${instance}  ${describeFailure(seen, instance, subjects[node]) ?? describeMember(node, answer, roles)}`,
     );
   }
-  const leadership = leadershipLine(null, leadershipOf(seen.service));
+  const leadership = formatHeadline(seen.service);
   if (leadership !== null) account.say(renameRoles(leadership, roles));
   const dataRepairs = summariseDataRepairs(seen, account.hints);
   const warnings = [...warningsOf(seen), ...cautions].map((caution) => cautionLine(caution));
   const agents = summariseAgents(seen.service);
   const versions = members.flatMap(({ answer }) => (answer.kind === 'answered' ? answer.version : []));
-  for (const line of [...formatAgents(agents, versions), ...warnings, ...formatDataRepairs(dataRepairs)])
+  for (const line of [
+    ...formatData(seen.service),
+    ...formatAgents(agents, versions),
+    ...warnings,
+    ...formatDataRepairs(dataRepairs),
+  ])
     account.say(line);
   account.say(formatNodeHints(account.hints));
   const described: object = {
     cluster,
     members,
+    ...(data && { data }),
     ...agents,
     ...dataRepairs,
     certificates: await listCertificates(session, seen.at),

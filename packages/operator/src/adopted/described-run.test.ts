@@ -1,11 +1,13 @@
 import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { etcd } from '@moult/etcd-probe/service';
+import { nothingYet } from '@moult/rolling-upgrade/internal';
 import type { MarkerWrites } from '@moult/service';
 import { expect, test } from 'vitest';
 import { planRollout } from '../rollout/plan-rollout.js';
 import { startRun } from '../rollout/run-rollout.js';
 import { type AdoptedScenario, adoptedScenario, managedOf } from '../testing/adopted-scenario.js';
+import { describeMembers } from './describe-members.js';
 import { adoptedTarget } from './adopted-target.js';
 import type { AdoptedConnection } from './open-adopted.js';
 import { removeSentinels } from './sentinels.js';
@@ -63,4 +65,14 @@ test.each([
   const said: string[] = [];
   await removeSentinels({ ...account, services, say: (line) => void said.push(line) }, cluster);
   expect(said).toEqual(expected);
+});
+
+test('the status of an adopted cluster reports unavailable data', async () => {
+  const { scenario, session, lines } = await adoptedScenario('');
+  const { service } = scenario.world;
+  const data = { findings: [{ name: 'lost', severity: 'unavailable', message: 'books are lost' }] } as const;
+  const look = service.look.bind(service);
+  service.look = (nodes) => ({ ...look(nodes), data });
+  expect(await describeMembers(session, nothingYet)).toMatchObject({ data });
+  expect(lines.join('\n')).toMatch(/^some data is unavailable; 3 of 3 .*\nunavailable: books are lost$/m);
 });

@@ -80,6 +80,16 @@ export interface ClusterStatus {
   readonly certificates?:
     | readonly { readonly name: string; readonly expires: string; readonly daysLeft: number }[]
     | null;
+  /** The state of the data. Absent if the service reports none, or no member answers. */
+  readonly data?: {
+    readonly summary?: string;
+    readonly findings: readonly {
+      readonly name: string;
+      readonly severity: 'unavailable' | 'unknown' | 'warning';
+      readonly node?: string;
+      readonly message: string;
+    }[];
+  };
   /** The nodes; empty if there is no cluster. */
   readonly nodes: readonly NodeStatus[];
   /** The step that continues a stopped run or repairs the cluster. Null if there is none. */

@@ -1,4 +1,5 @@
 import type { ObservedService } from '@moult/rolling-upgrade/internal';
+import { describeDataDoubt } from './data-lines.js';
 
 /** The leader, term and number of healthy voters, as shown during a rollout. */
 export interface Leadership {
@@ -40,6 +41,19 @@ export function leadershipOf({ members, groups }: ObservedService): Leadership {
     voters: voting.length,
     members: members.length - nonVoters.length,
   };
+}
+
+/**
+ * The first line of a status; null if there is nothing to say. Safety rule: a cluster is not called healthy while some of its data is
+ * unavailable, or may be. Pure.
+ */
+export function formatHeadline(service: ObservedService): string | null {
+  const leadership = leadershipOf(service);
+  const doubt = describeDataDoubt(service);
+  if (doubt === undefined) return leadershipLine(null, leadership);
+  const { voters, members, leader } = leadership;
+  const led = leader === null ? '' : `, leader ${leader}`;
+  return `${doubt}; ${String(voters)} of ${String(members)} members are up${led}`;
 }
 
 /** Describes a change in leadership; null if there is nothing new to show. */

@@ -184,6 +184,7 @@ const callTimes = {
   'before-run': ['before the first node', 'after the last node, or by an abort'],
   'before-stop': ['before each stop', 'when the member is back, or by an abort'],
   'after-start': ['after each start', 'by a rollback'],
+  'after-catch-up': ['after each node has caught up', 'never'],
   'after-run': ['after the last node', 'by a rollback'],
 } as const;
 

@@ -68,11 +68,9 @@ export class ShortProgress {
         return this.#describeFact(event.entry.fact) ?? this.#renameReason(event.entry.fact, unpadded);
       case 'waiting':
         return waits;
-      case 'answered': {
-        const { effect, outcome } = event;
-        if (outcome.kind === 'again') return waits;
-        return outcome.kind === 'done' && effect.kind === 'service-call' ? [] : unpadded;
-      }
+      case 'answered':
+        if (event.outcome.kind === 'again') return waits;
+        return isRoutineCall(event) ? [] : unpadded;
       case 'blind':
         return unpadded;
     }
@@ -134,4 +132,9 @@ export class ShortProgress {
   #format(subject: string, text: string): string {
     return `${clock(this.#now - (this.#start ?? 0))}  ${nodeOfSubject(subject) ?? 'cluster'}  ${text}`;
   }
+}
+
+/** Whether a call of the service has succeeded. An optional one that has failed is done too, but was `skipped`. */
+function isRoutineCall({ effect, outcome }: Extract<RunEvent, { readonly kind: 'answered' }>): boolean {
+  return effect.kind === 'service-call' && outcome.kind === 'done' && outcome.result['skipped'] === undefined;
 }

@@ -1,4 +1,4 @@
-import type { Plan } from '@moult/rolling-upgrade/internal';
+import { type Plan, spanText } from '@moult/rolling-upgrade/internal';
 
 /**
  * EC2's time per node, excluding the bake time (ms): about 20 s to boot, 1 to 4 s each to attach and detach, and about 20 s for a new root
@@ -9,29 +9,39 @@ const machineMs = { swap: 15_000, replace: 45_000, 'replace-root-volume': 45_000
 /** The boot time of the first new instance (ms). Later instances add no time, because they boot while the previous node is replaced. */
 const firstBootMs = 25_000;
 
+type Estimated = Pick<Plan, 'moves' | 'settings' | 'strategy'> & {
+  readonly service: Pick<Plan['service'], 'restartMs'>;
+};
+
 /** The expected duration of a rollout without failures, in milliseconds. Pure. */
-export function expectedMs({
-  moves,
-  settings,
-  strategy,
-}: Pick<Plan, 'moves' | 'settings' | 'strategy'>): number {
-  const bakes = moves.reduce(
-    (sum, { canary }) =>
-      sum + (canary ? settings.canaryBakeMs : settings.bakeMs) + settings.passes * settings.pollMs,
-    0,
-  );
-  return firstBootMs + moves.length * machineMs[strategy] + bakes;
+export function expectedMs(plan: Estimated): number {
+  const { settings } = plan;
+  const waves = listWaves(plan).map((wave) => {
+    const bakeMs = wave.some(({ canary }) => canary) ? settings.canaryBakeMs : settings.bakeMs;
+    return estimateAbsenceMs(plan) + bakeMs + settings.passes * settings.pollMs;
+  });
+  return waves.reduce((sum, ms) => sum + ms, firstBootMs);
 }
 
-/** Formats the expected duration for the operator. */
-export function expectedLine(
-  plan: Pick<Plan, 'moves' | 'settings' | 'strategy' | 'forms' | 'resize'>,
-): string {
+/** Formats the expected duration for the operator. A node's absence gets a figure only if the service states how long it takes to restart. */
+export function expectedLine(plan: Estimated & Pick<Plan, 'forms' | 'resize'>): string {
   if (plan.resize !== undefined)
     return 'expected: about a minute per node, plus the time that a new member takes to copy its data';
   if (plan.forms === 'yes') return 'all nodes start in parallel: expect about a minute';
   const minutes = Math.ceil(expectedMs(plan) / 60_000);
+  const unit = listWaves(plan).length === plan.moves.length ? 'node' : 'wave';
+  const start = `expected: about ${String(minutes)} min, one ${unit} out at a time`;
+  if (plan.service.restartMs !== undefined)
+    return `${start}, for about ${spanText(estimateAbsenceMs(plan))} plus the time that it takes to catch up`;
   const outage =
     plan.strategy === 'swap' ? 'its service restarts' : 'its machine boots and its service starts';
-  return `expected: about ${String(minutes)} min, one node out at a time, while ${outage} and catches up`;
+  return `${start}, while ${outage} and catches up`;
+}
+
+function estimateAbsenceMs({ strategy, service }: Estimated): number {
+  return machineMs[strategy] + (service.restartMs ?? 0);
+}
+
+function listWaves({ moves }: Estimated): readonly Plan['moves'][] {
+  return [...Map.groupBy(moves, ({ wave, node }) => wave ?? node).values()];
 }

@@ -31,6 +31,7 @@ const phaseOf: Readonly<Record<StepName, Phase>> = {
   'before-run': 'cluster',
   'before-stop': 'prepare',
   'after-start': 'start',
+  'after-catch-up': 'retire',
   'after-run': 'cluster',
   'undo-calls': 'cluster',
   'set-guard': 'cluster',

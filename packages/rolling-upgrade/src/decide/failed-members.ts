@@ -99,6 +99,7 @@ const memberGates: ReadonlySet<string> = new Set<GateName>([
 /** The steps that pass only in a cluster with a quorum. */
 const quorumSteps: ReadonlySet<StepName> = new Set<StepName>([
   'add-member',
+  'after-catch-up',
   'after-run',
   'after-start',
   'before-run',

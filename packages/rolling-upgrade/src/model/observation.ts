@@ -1,4 +1,5 @@
 import type { ObservedAgent } from './agent.js';
+import type { DataHealth } from './data-health.js';
 import type { AbsenceLimit, DataRepair, DataRepairSchedule } from './data-repair.js';
 import type { MountedVolume } from './mounted-volume.js';
 import type { MemberProblem } from './problem.js';
@@ -166,6 +167,8 @@ export interface ObservedService {
   readonly waitsFor?: readonly string[];
   /** Running work that grows with the data. While it advances, the deadlines of a run restart. */
   readonly work?: readonly MemberWork[];
+  /** Omitted during a run, and if the service does not report it. */
+  readonly data?: DataHealth;
   /** The data repairs that nodes owe. Omitted if a returning member always catches up by itself. */
   readonly dataRepairs?: readonly DataRepair[];
   /** Omitted unless the nodes repair their data regularly. */

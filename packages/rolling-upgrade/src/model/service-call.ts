@@ -1,7 +1,13 @@
 import { z } from 'zod';
 
 /** The points of a run at which a service's own calls are sent. Each is a step. */
-export const callPoints = ['before-run', 'before-stop', 'after-start', 'after-run'] as const;
+export const callPoints = [
+  'before-run',
+  'before-stop',
+  'after-start',
+  'after-catch-up',
+  'after-run',
+] as const;
 
 /** A point of a run at which a service's own calls are sent. */
 export type CallPoint = (typeof callPoints)[number];

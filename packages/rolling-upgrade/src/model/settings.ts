@@ -82,6 +82,7 @@ const laterDeadlinesMs: Readonly<Record<LaterStep, number>> = {
   'before-stop': 10 * minute,
   // A member may replay its log before it answers.
   'after-start': 15 * minute,
+  'after-catch-up': 2 * minute,
   'after-run': 2 * minute,
   'undo-calls': 2 * minute,
 };

@@ -84,6 +84,8 @@ export interface ServiceTraits {
   readonly checksStop?: true;
   /** How long one query of a member may take (ms), if that is too long for the default settings. */
   readonly queryMs?: number;
+  /** How long the service usually takes to stop, start and rejoin (ms). Only the estimate of a run uses it. */
+  readonly restartMs?: number;
   /** Present if versions are compared without their suffix. */
   readonly plainVersions?: true;
 }
@@ -179,6 +181,7 @@ export const planSchema: z.ZodType<Plan> = z.strictObject({
     calls: z.array(serviceCallSchema).exactOptional(),
     checksStop: z.literal(true).exactOptional(),
     queryMs: z.number().positive().exactOptional(),
+    restartMs: z.number().positive().exactOptional(),
     plainVersions: z.literal(true).exactOptional(),
   }),
   settings: settingsSchema,

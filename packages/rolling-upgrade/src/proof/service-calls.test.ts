@@ -25,6 +25,7 @@ test('calls are sent in order, and undone in reverse before the health check', a
     'undo allocation',
     'send warm',
     'prove',
+    'send balance',
   ];
   const both = ['kv-1', 'kv-2'].flatMap((node) => perNode.map((one) => `${one} ${node}`));
   expect(log.splice(0)).toEqual(['save balancer', 'send balancer', ...both, 'undo balancer', 'send format']);

@@ -11,6 +11,7 @@ const calls: readonly ServiceCall[] = [
   { name: 'allocation', point: 'before-stop', timeoutMs, hasSave: true, hasUndo: true, isShared: true },
   { name: 'drain', point: 'before-stop', timeoutMs: 3_600_000, hasUndo: true },
   { name: 'warm', point: 'after-start', timeoutMs },
+  { name: 'balance', point: 'after-catch-up', timeoutMs },
   { name: 'format', point: 'after-run', timeoutMs, hasUndo: true },
 ];
 
@@ -77,7 +78,7 @@ export function createCluster(
     const outcome = cluster.answer(request) ?? refuseUnreachable(world, name, node);
     if (outcome !== undefined) return outcome;
     if (act === 'save') return done({ saved: cluster.settings.get(key) ?? '' });
-    if (['warm', 'format'].includes(name)) return done();
+    if (['warm', 'balance', 'format'].includes(name)) return done();
     if (act === 'undo' && saved === undefined) cluster.settings.delete(key);
     else cluster.settings.set(key, act === 'send' ? 'changed' : (saved ?? ''));
     return done();

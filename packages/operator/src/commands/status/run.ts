@@ -62,7 +62,8 @@ export async function runProvisioned(
       ? readReleaseBackup(session)
       : readMonitoring(session, chooseBackupLimit(definition), archive));
     const warned = { ...cluster, warnings: [...(cluster.warnings ?? []), ...warnings] };
-    return { ...details, cluster: warned, ...monitoring, ...(overrides && { overrides }) };
+    const reported = { ...(cluster.data && { data: cluster.data }), ...(overrides && { overrides }) };
+    return { ...details, cluster: warned, ...monitoring, ...reported };
   };
   const status = await printClusterStatus({
     ...managed,

@@ -1,7 +1,7 @@
 import { markFounding } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { Plan } from '@moult/rolling-upgrade/internal';
-import { CommandFailed } from '@moult/service';
+import { type ClusterConnection, CommandFailed, type ServiceDefinition } from '@moult/service';
 import { rulesForRun } from '../../rollout/execute-run.js';
 import { settleLocalSnapshots } from '../../rollout/local-snapshots.js';
 import type { Deployment } from '../../rollout/managed-cluster.js';
@@ -54,12 +54,24 @@ export async function executeOnStack(
   await using opened = await openRun(session, { description: launched, rules, run, plan });
   const end = await work({
     ports: publishMembers(session, description, opened.ports),
-    writer: service.keyValue?.bind(service, opened.reach),
+    ...bindTestWrites(service, opened.reach, plan),
     initialize: service.provisioning?.initialize?.bind(service.provisioning, opened.reach, description),
   });
   if (end.kind === 'finished') await reportKeptSnapshots(storesOf(session), plan.hash, runnerOf(session));
   await settleLocalSnapshots(folder, end, session.say);
   return end;
+}
+
+/** The ways in which a run can measure the pauses of writes. */
+function bindTestWrites(
+  service: ServiceDefinition,
+  connection: ClusterConnection,
+  { hash }: Plan,
+): Pick<Parameters<Parameters<Deployment['execute']>[2]>[0], 'markerWrites' | 'writer'> {
+  return {
+    writer: service.keyValue?.bind(service, connection),
+    markerWrites: service.markerWrites?.(connection, hash),
+  };
 }
 
 function isFirstCreation({ forms, moves, nodes }: Plan): boolean {

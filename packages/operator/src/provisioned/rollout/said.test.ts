@@ -116,9 +116,21 @@ test('finished, halted and running runs each report their state', async () => {
 test('the expected duration includes the bake times', async () => {
   const { moves, settings, strategy } = await new Scenario({ seed: 3, nodes: 3 }).mustPlan('upgrade', '2');
   const slow = { ...settings, bakeMs: settings.bakeMs + 60_000 };
-  const plan = { moves, settings, strategy, forms: 'no' } as const;
+  const plan = { moves, settings, strategy, service: {}, forms: 'no' } as const;
   // The canary has its own bake time.
   expect(expectedMs({ ...plan, settings: slow }) - expectedMs(plan)).toBe(2 * 60_000);
   expect(expectedLine({ ...plan, settings: slow })).toMatch(/^expected: about 4 min, one node out at a time/);
   expect(expectedLine({ ...plan, forms: 'yes' })).toContain('in parallel');
+});
+
+test("the estimate includes the service's restart, and counts a wave once", async () => {
+  const plan = await new Scenario({ seed: 3, nodes: 3 }).mustPlan('upgrade', '2');
+  const slow = { ...plan, service: { restartMs: 30_000 } };
+  expect(expectedMs(slow) - expectedMs(plan)).toBe(3 * 30_000);
+  expect(expectedLine(slow)).toContain('one node out at a time, for about 45 s plus');
+  expect(expectedLine(plan)).not.toContain('for about');
+
+  const moves = plan.moves.map((move) => ({ ...move, wave: move.canary ? 1 : 2 }));
+  expect(expectedMs({ ...slow, moves }) - expectedMs({ ...plan, moves })).toBe(2 * 30_000);
+  expect(expectedLine({ ...plan, moves })).toContain('one wave out at a time');
 });

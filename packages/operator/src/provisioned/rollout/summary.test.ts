@@ -1,4 +1,4 @@
-import type { ObservationPorts } from '@moult/rolling-upgrade/internal';
+import type { ObservationPorts, ObservedService } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
 import type { ObservedCluster } from '../engine/open-cluster.js';
 import { account, testSession, description, instances } from '../../testing/test-session.js';
@@ -9,7 +9,7 @@ const minute = 60_000;
 const now = Date.now();
 
 /** A fake observed cluster that needs no SSH sessions. */
-function opened(): ObservedCluster {
+function opened(service: Partial<ObservedService> = {}): ObservedCluster {
   const observer: ObservationPorts = {
     clock: { now: () => now, sleep: () => Promise.resolve() },
     eyes: {
@@ -30,7 +30,9 @@ function opened(): ObservedCluster {
         }),
       guests: () => Promise.resolve([]),
     },
-    driver: { look: () => Promise.resolve({ members: [], guard: { kind: 'not-needed' }, unsafe: [] }) },
+    driver: {
+      look: () => Promise.resolve({ members: [], guard: { kind: 'not-needed' }, unsafe: [], ...service }),
+    },
   };
   return {
     observationPorts: observer,
@@ -67,4 +69,33 @@ test('status warns of expiring credentials, protected instances and settings tha
     isProtected('i-3', 'consul-3'),
     'warning: Once consul-1 is replaced, the Elastic IP address of i-1 changes: 203.0.113.9 → none. Associate it with the new machine afterwards.',
   ]);
+});
+
+test('status shows the roles that members report, and does not call unavailable data healthy', async () => {
+  const voters = description.nodes.map(({ name }) => name);
+  const members = voters.map((node, rank) => {
+    const role = { name: rank === 1 ? 'coordinator' : 'worker', rank };
+    const answer = {
+      kind: 'answered',
+      healthy: true,
+      version: '1.0.0',
+      voters,
+      sentinel: 'unread',
+      role,
+    } as const;
+    return { node, at: now, answer };
+  });
+  const findings = [{ name: 'lost', severity: 'unavailable', message: 'books are lost' }] as const;
+  const { session } = testSession(account({}));
+  const summary = await describeCluster(
+    session,
+    description,
+    opened({ members, groups: [], data: { findings } }),
+  );
+  expect(summary.nodes.map(({ roleName }) => roleName)).toEqual(['worker', 'coordinator', 'worker']);
+  const lines = summaryLines(summary);
+  expect(lines[0]).toMatch(/: some data is unavailable; 3 of 3 members are up$/);
+  expect(lines).toEqual(
+    expect.arrayContaining([expect.stringMatching(/ coordinator$/), 'unavailable: books are lost']),
+  );
 });

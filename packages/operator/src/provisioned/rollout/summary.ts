@@ -8,10 +8,11 @@ import {
   type Observation,
   warningsOf,
 } from '@moult/rolling-upgrade/internal';
-import { leadershipLine, leadershipOf } from '../../messages/leadership.js';
+import { formatHeadline, leadershipOf } from '../../messages/leadership.js';
 import { hostOf } from '../../account/host-of.js';
 import { type AgentStatus, formatAgents, summariseAgents } from '../../messages/agent-lines.js';
 import { columnLines } from '../../messages/column-lines.js';
+import { type DataStatus, formatData } from '../../messages/data-lines.js';
 import { type DataRepairStatus, formatDataRepairs } from '../../messages/data-repair-lines.js';
 import { renameRoles, type RoleNames } from '../../messages/role-names.js';
 import { sshCommand } from '../../messages/ssh-command.js';
@@ -53,7 +54,7 @@ interface NodeLine {
 }
 
 /** The cluster as it is now. */
-export interface ClusterSummary extends AgentStatus, DataRepairStatus {
+export interface ClusterSummary extends AgentStatus, DataRepairStatus, DataStatus {
   readonly environment: string;
   readonly cluster: string;
   readonly release: string;
@@ -98,10 +99,11 @@ export function summarise(
     environment,
     cluster,
     release: releasesOf(instances) ?? description.release,
-    leadership: renameRoles(leadershipLine(null, leadership) ?? noLeadership(seen), roles),
+    leadership: renameRoles(formatHeadline(seen.service) ?? noLeadership(seen), roles),
     warnings: [...warningsOf(seen), ...unsafeOf(seen), ...(seen.service.cautions ?? []), ...cautions],
-    nodes: lines.map((line) => ({ ...line, roleName: describeRole(line.role, line.problems, roles) })),
+    nodes: lines.map((line) => ({ ...line, roleName: findOwnRole(line, seen) ?? describeRole(line, roles) })),
     ...summariseAgents(seen.service),
+    ...(seen.service.data && { data: seen.service.data }),
     ...(seen.service.facts?.['access control'] === 'on' ? { login: 'asked' } : {}),
     ...(connect === null ? {} : { connect }),
   };
@@ -196,12 +198,12 @@ export function saySummary(output: AccountSession, summary: ClusterSummary): voi
   const { inspectCommand } = requireProvisioning(output.release);
   const roles = output.release.service.roleNames;
   const lines = summaryLines(summary, roles);
-  const rows = summary.nodes.map(({ node, zone, serviceAddress, version, role, problems }) => [
-    node,
-    zone,
-    serviceAddress,
-    version ?? '-',
-    describeRole(role, problems, roles),
+  const rows = summary.nodes.map((one) => [
+    one.node,
+    one.zone,
+    one.serviceAddress,
+    one.version ?? '-',
+    one.roleName ?? describeRole(one, roles),
   ]);
   const table = [
     `${summary.environment}/${summary.cluster}: ${summary.leadership}`,
@@ -214,7 +216,15 @@ export function saySummary(output: AccountSession, summary: ClusterSummary): voi
   sayDetails(output, [`to connect: ${summary.connect}   then: ${inspect}`], []);
 }
 
-function describeRole(role: NodeLine['role'], problems: NodeLine['problems'], roles: RoleNames): string {
+/** The role that a member of a service without a leader reports, such as `active-controller`. */
+function findOwnRole({ node }: NodeLine, { service }: Observation): string | undefined {
+  const answer = service.members.find((member) => member.node === node)?.answer;
+  if (answer?.kind !== 'answered' || answer.leader !== undefined || answer.role === undefined)
+    return undefined;
+  return `${answer.healthy ? '' : 'unhealthy '}${answer.role.name}`;
+}
+
+function describeRole({ role, problems }: NodeLine, roles: RoleNames): string {
   if (role === 'not a voter' && problems === undefined) return role;
   if (role === 'silent' && lacksQuorum(problems)) return 'no quorum';
   return `${role === 'leader' && problems !== undefined ? 'unhealthy ' : ''}${nameRole(role, roles)}`;
@@ -262,12 +272,13 @@ export function summaryLines(summary: ClusterSummary, roles?: RoleNames): readon
     one.serviceAddress,
     one.volume,
     one.version ?? '-',
-    describeRole(one.role, one.problems, roles),
+    one.roleName ?? describeRole(one, roles),
   ]);
   return [
     `${summary.environment}/${summary.cluster}, ${summary.release}: ${summary.leadership}`,
     ...columnLines([head, ...rows]),
     ...summary.nodes.flatMap(describeNode),
+    ...formatData(summary),
     ...formatAgents(
       summary,
       summary.nodes.flatMap(({ version }) => version ?? []),

@@ -1,5 +1,6 @@
 import { hasPassed, subjectOf } from '../../journal/progress.js';
 import { holds, no, notApplicable, notYet, reopen, type Verdict } from '../../journal/verdict.js';
+import type { CallPoint } from '../../model/service-call.js';
 import type { StepName } from '../../model/step-name.js';
 import type { Move, Plan } from '../../plan/plan.js';
 import { findSilencingCall } from '../silencing-call.js';
@@ -64,13 +65,18 @@ const beforeStop: Step<NodeSite> = { ...preparing, after: [...mayPrepare, ...pre
 const afterStart = sending<NodeSite>(
   'after-start',
   (here) => ownUndo(here) ?? nextCall(here, 'after-start'),
-  [memberJoined, earlierCallsSent],
+  [memberJoined, earlierCallsSent('after-start')],
 );
 
 const afterStartInPlace: Step<NodeSite> = {
   ...afterStart,
   before: [noEmptyStart, servesFromItsData, ...afterStart.before],
 };
+
+/** Comes after the health gates, so that a member takes on work, such as leading its shards, only once it has all of its data. */
+const afterCatchUp = sending<NodeSite>('after-catch-up', (here) => nextCall(here, 'after-catch-up'), [
+  earlierCallsSent('after-catch-up'),
+]);
 
 /** The steps that return a prepared node to normal service, after which it starts over. */
 export const unpreparingSteps: readonly Step<NodeSite>[] = [
@@ -135,13 +141,15 @@ export function withNodeCalls(
   steps: readonly Step<NodeSite>[],
 ): readonly Step<NodeSite>[] {
   const { calls = [], checksStop } = plan.service;
-  const hasCalls = plan.undosLeft !== undefined || calls.some(({ point }) => !point.endsWith('run'));
-  if (!hasCalls && checksStop !== true) return steps;
+  const hasCallAt = (point: CallPoint): boolean => calls.some((call) => call.point === point);
+  const hasCalls = plan.undosLeft !== undefined || hasCallAt('before-stop') || hasCallAt('after-start');
   return steps.flatMap((step) => {
-    if (step.name === 'take-down' && plan.forms === 'no') return [beforeStop, step];
+    if (step.name === 'take-down' && plan.forms === 'no' && (hasCalls || checksStop === true))
+      return [beforeStop, step];
     // A member that starts for the first time has no earlier state to return to.
-    if (step.name !== 'prove' || !hasCalls || move.change === 'join') return [step];
-    return [plan.strategy === 'replace-root-volume' ? afterStartInPlace : afterStart, step];
+    if (step.name !== 'prove' || move.change === 'join') return [step];
+    const started = plan.strategy === 'replace-root-volume' ? afterStartInPlace : afterStart;
+    return [...(hasCalls ? [started] : []), step, ...(hasCallAt('after-catch-up') ? [afterCatchUp] : [])];
   });
 }
 
@@ -173,13 +181,15 @@ function hasStopped(here: NodeSite): boolean {
 }
 
 /** Gate: nodes that start together get their calls in turn, because a driver follows only one request at a time. */
-function earlierCallsSent({ plan, progress, move }: NodeSite): Verdict {
-  const first = plan.moves.find(
-    ({ node, change }) => change === 'return' && !hasPassed(progress, node, 'after-start'),
-  );
-  return plan.forms === 'no' || first === undefined || first.node === move.node
-    ? notApplicable(on)
-    : notYet(on, `${first.node} gets its calls first`);
+function earlierCallsSent(point: CallPoint): Gate<NodeSite> {
+  return ({ plan, progress, move }) => {
+    const first = plan.moves.find(
+      ({ node, change }) => change === 'return' && !hasPassed(progress, node, point),
+    );
+    return plan.forms === 'no' || first === undefined || first.node === move.node
+      ? notApplicable(on)
+      : notYet(on, `${first.node} gets its calls first`);
+  };
 }
 
 /** Gate: the same member answers again, and counts itself as part of the cluster. */

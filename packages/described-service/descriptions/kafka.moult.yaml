@@ -12,7 +12,7 @@ restartTime: 30s
 
 programs:
   kafka:
-    script: { file: kafka/call.sh }
+    script: { file: [kafka/server.sh, kafka/partitions.sh, kafka/configs.sh, kafka/call.sh] }
     env: { CLIENT: /etc/kafka/moult.properties, SERVER: '{host}:{port}' }
 
 ask:

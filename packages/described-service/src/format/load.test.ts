@@ -79,7 +79,7 @@ describe('files in different encodings and layouts', () => {
       `:${String(lineOf('electionTimeout'))}: electionTimeout: must be a duration`,
     ],
     ['an empty file', '', 'ledger.moult.yaml:1: the file:'],
-    ['more than 64 KiB', `${text}#${'x'.repeat(65_536)}`, 'larger than 64 KiB'],
+    ['more than 128 KiB', `${text}#${'x'.repeat(131_072)}`, 'larger than 128 KiB'],
     ['deep nesting', `${text}cautions: ${'['.repeat(13)}${']'.repeat(13)}`, 'deeper than 12 levels'],
     ['very deep nesting', `a: ${'['.repeat(5_000)}${']'.repeat(5_000)}`, 'deeper than 12 levels'],
   ])('%s is refused', (_, content, message) => {

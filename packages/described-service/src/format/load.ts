@@ -30,7 +30,9 @@ export interface LoadedDescription extends DescriptionFile {
   readonly digest: string;
 }
 
-const maxBytes = 64 * 1024;
+const maxScriptBytes = 64 * 1024;
+/** The limit of the YAML has room for a shipped description with all its scripts, as `service print` writes it. */
+const maxBytes = 128 * 1024;
 const maxDepth = 12;
 
 /**
@@ -60,7 +62,8 @@ function createFileReader({ path }: DescriptionFile): FileReader {
     if (found?.isFile() !== true) throw new Error('there is no such file beside the description');
     const realPath = realpathSync(scriptPath);
     if (!isInFolderOf(path, realPath)) throw new Error("a link leads out of the description's folder");
-    if (found.size > maxBytes) throw new Error(`it is larger than ${String(maxBytes / 1024)} KiB`);
+    if (found.size > maxScriptBytes)
+      throw new Error(`it is larger than ${String(maxScriptBytes / 1024)} KiB`);
     return readFileSync(realPath);
   };
 }

@@ -258,7 +258,11 @@ export function descriptionJsonSchema(): object {
       delete jsonSchema.type;
       jsonSchema.anyOf = [
         { type: 'string' },
-        { type: 'object', properties: { file: { type: 'string' } }, required: ['file'] },
+        {
+          type: 'object',
+          properties: { file: { type: ['string', 'array'], items: { type: 'string' } } },
+          required: ['file'],
+        },
       ];
     },
   });

@@ -9,7 +9,7 @@ import { inlineDescription, loadDescription, parseDescription } from './load.js'
 
 const script = '# Prints {braces}, which are no placeholder.\necho "${1} é"\n';
 
-async function loadWith(path: string, content: string | Uint8Array) {
+async function loadWith(path: string | string[], content: string | Uint8Array) {
   const folder = await mkdtemp(join(tmpdir(), 'moult-scripts-'));
   onTestFinished(() => rm(folder, { recursive: true }));
   await mkdir(join(folder, 'ledger'));
@@ -25,6 +25,14 @@ test.each([
   ['UTF-16', 'ledger\\tool.sh', Buffer.from(`\uFEFF${script}`, 'utf16le')],
 ])('a script file with %s has the digest of its text', async (_form, path, content) => {
   expect((await loadWith(path, content)).digest).toBe(described({ programs: { tool: { script } } }).digest);
+});
+
+test('a list of files is one script, in which each file begins on a new line', async () => {
+  const { description } = await loadWith(['ledger/tool.sh', 'ledger/tool.sh'], 'true');
+  expect(description.programs?.['tool']?.script).toBe('true\ntrue');
+  await expect(loadWith(['ledger/tool.sh', 'gone.sh'], 'true')).rejects.toThrow(
+    'script: gone.sh cannot be read',
+  );
 });
 
 test('an edit of a script file changes the digest', async () => {

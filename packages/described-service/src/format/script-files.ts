@@ -1,6 +1,6 @@
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { decodeText } from '@moult/service/internal';
-import { type Document, isMap, isPair, isScalar, Scalar, visit } from 'yaml';
+import { type Document, isMap, isPair, isScalar, isSeq, Scalar, visit } from 'yaml';
 import type { Problem } from './references.js';
 
 /** Reads a file by its path relative to the description. Throws if it cannot. */
@@ -18,7 +18,10 @@ export function isScriptPlace(at: readonly string[]): boolean {
   return scriptPlace.test(at.join('.'));
 }
 
-/** Replaces each `{ file: PATH }` in a document by the file's text, which thereby counts in the digest. Returns the files that failed. */
+/**
+ * Replaces each `{ file: PATH }` in a document by the file's text, which thereby counts in the digest. The texts of a list of paths are
+ * joined. Returns the files that failed.
+ */
 export function inlineScriptFiles(document: Document, read: FileReader): readonly Problem[] {
   const problems: Problem[] = [];
   let totalBytes = 0;
@@ -31,25 +34,31 @@ export function inlineScriptFiles(document: Document, read: FileReader): readonl
   visit(document, {
     Pair: (_, pair, parents) => {
       const at = [...parents.filter(isPair), pair].map(({ key }) => String(key));
-      const path = isScriptPlace(at) ? findPath(pair.value) : undefined;
+      const paths = isScriptPlace(at) ? findPaths(pair.value) : [];
       if (isScriptPlace(at) && isScalar(pair.value) && /^\{file:\S*\}$/.test(String(pair.value.value)))
         problems.push({ at, message: 'needs a space after "file:"' });
-      if (path === undefined || totalBytes > maxTotalBytes) return;
-      try {
-        pair.value = Object.assign(new Scalar(readScript(path, readCounted)), { type: Scalar.BLOCK_LITERAL });
-        // A flow mapping cannot hold a block of text when the document is printed.
-        for (const parent of parents) if (isMap(parent)) parent.flow = false;
-      } catch (error) {
-        problems.push({ at, message: `${path} cannot be read: ${errorMessage(error)}` });
+      if (paths.length === 0 || totalBytes > maxTotalBytes) return;
+      const texts: string[] = [];
+      for (const path of paths) {
+        try {
+          texts.push(readScript(path, readCounted));
+        } catch (error) {
+          problems.push({ at, message: `${path} cannot be read: ${errorMessage(error)}` });
+          return;
+        }
       }
+      pair.value = Object.assign(new Scalar(texts.join('\n')), { type: Scalar.BLOCK_LITERAL });
+      // A flow mapping cannot hold a block of text when the document is printed.
+      for (const parent of parents) if (isMap(parent)) parent.flow = false;
     },
   });
   return problems;
 }
 
-function findPath(value: unknown): string | undefined {
+function findPaths(value: unknown): readonly string[] {
   const file = isMap(value) && value.items.length === 1 ? value.get('file', true) : undefined;
-  return isScalar(file) && typeof file.value === 'string' ? file.value : undefined;
+  const paths = (isSeq(file) ? file.items : [file]).map((one) => (isScalar(one) ? one.value : undefined));
+  return paths.every((path) => typeof path === 'string') ? paths : [];
 }
 
 function readScript(written: string, read: FileReader): string {

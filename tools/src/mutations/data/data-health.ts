@@ -1,6 +1,6 @@
 import type { DataInvariant } from '../mutation.js';
 
-const calls = 'packages/described-service/descriptions/kafka/call.sh';
+const scripts = 'packages/described-service/descriptions/kafka';
 const dataTests = 'packages/described-service/src/kafka-data.test.ts';
 const operator = 'packages/operator/src';
 
@@ -25,7 +25,7 @@ export const dataHealthInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'an offline partition is unavailable',
-        file: calls,
+        file: `${scripts}/partitions.sh`,
         find: 'add("offline")',
         put: '',
         test: [dataTests, 'an offline partition is unavailable'],
@@ -67,7 +67,7 @@ export const dataHealthInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'only preferred leaders are elected',
-        file: calls,
+        file: `${scripts}/partitions.sh`,
         find: '--election-type preferred',
         put: '--election-type unclean',
         test: [dataTests, 'never unclean'],

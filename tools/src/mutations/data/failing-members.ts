@@ -30,14 +30,14 @@ export const failingMemberInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'a crashing broker is kept while it serves the only current copy',
-        file: `${described}/descriptions/kafka/call.sh`,
+        file: `${described}/descriptions/kafka/partitions.sh`,
         find: 'remaining == 0 || ',
         put: '',
         test: [kafkaTest, 'serves the only current copy'],
       },
       {
         rule: 'a crashing broker is kept while writes need it',
-        file: `${described}/descriptions/kafka/call.sh`,
+        file: `${described}/descriptions/kafka/partitions.sh`,
         find: 'remaining < minimum',
         put: '0',
         test: [kafkaTest, 'while writes need it'],

@@ -122,21 +122,21 @@ export const isolationInvariants: readonly DataInvariant[] = [
     rules: [
       {
         rule: "a process of another user is not Kafka's server",
-        file: `${descriptions}/kafka/call.sh`,
+        file: `${descriptions}/kafka/server.sh`,
         find: '!= "$user_id" ]',
         put: '= none ]',
         test: [kafkaTests, 'is not the server'],
       },
       {
         rule: "a process outside the unit is not Kafka's server",
-        file: `${descriptions}/kafka/call.sh`,
+        file: `${descriptions}/kafka/server.sh`,
         find: 'cgroup" 2>/dev/null) || continue',
         put: 'cgroup" 2>/dev/null) || true',
         test: [kafkaTests, 'is not the server'],
       },
       {
         rule: "Kafka's tools gain no privileges",
-        file: `${descriptions}/kafka/call.sh`,
+        file: `${descriptions}/kafka/server.sh`,
         find: '--no-new-privs',
         put: '',
         test: [kafkaTests, 'cannot gain privileges'],
@@ -166,7 +166,7 @@ export const isolationInvariants: readonly DataInvariant[] = [
       },
       {
         rule: "a run protects an older Kafka cluster's marker",
-        file: `${descriptions}/kafka/call.sh`,
+        file: `${descriptions}/kafka/partitions.sh`,
         find: 'run_tool AclCommand',
         put: 'true',
         test: [kafkaTests, 'a run denies its topic'],

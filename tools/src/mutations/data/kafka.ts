@@ -2,7 +2,7 @@ import type { DataInvariant } from '../mutation.js';
 
 const folder = 'packages/described-service/descriptions';
 const description = `${folder}/kafka.moult.yaml`;
-const calls = `${folder}/kafka/call.sh`;
+const scripts = `${folder}/kafka`;
 const sources = 'packages/image-builder/src/sources';
 const tests = 'packages/described-service/src/kafka.test.ts';
 const creationTests = 'packages/described-service/src/kafka-creation.test.ts';
@@ -14,63 +14,63 @@ export const kafkaInvariants: readonly DataInvariant[] = [
     rules: [
       {
         rule: 'a partition at its minimum needs the broker',
-        file: calls,
+        file: `${scripts}/partitions.sh`,
         find: 'in_sync <= minimum',
         put: 'in_sync < minimum',
         test: [tests, 'blocks only the brokers'],
       },
       {
         rule: 'a partition below its minimum needs every replica',
-        file: calls,
+        file: `${scripts}/partitions.sh`,
         find: 'is_needed = in_sync < minimum',
         put: 'is_needed = 0',
         test: [tests, 'may end the outage'],
       },
       {
         rule: 'an offline partition needs every replica',
-        file: calls,
+        file: `${scripts}/partitions.sh`,
         find: 'is_offline && replicas > 1',
         put: '0',
         test: [tests, 'may end the outage'],
       },
       {
         rule: 'a topic without a spare replica is downtime',
-        file: calls,
+        file: `${scripts}/partitions.sh`,
         find: 'replicas <= minimum',
         put: 'replicas < minimum',
         test: [tests, 'is downtime to accept'],
       },
       {
         rule: 'accepted downtime keeps the last in-sync replica',
-        file: calls,
+        file: `${scripts}/partitions.sh`,
         find: 'is_in_sync && in_sync < replicas',
         put: '0',
         test: [tests, 'still keeps its last'],
       },
       {
         rule: 'a replica outside the in-sync set is behind',
-        file: calls,
+        file: `${scripts}/partitions.sh`,
         find: 'if (!is_in_sync) add("behind")',
         put: '',
         test: [tests, 'has not caught up'],
       },
       {
         rule: 'a printed error is no answer',
-        file: calls,
+        file: `${scripts}/partitions.sh`,
         find: 'print; exit 1 } /^Topic:/',
         put: 'next }\n/^Topic:/',
         test: [tests, 'passes no check'],
       },
       {
         rule: 'a failed tool is no answer',
-        file: calls,
+        file: `${scripts}/server.sh`,
         find: 'set -eo pipefail',
         put: 'set -e',
         test: [tests, 'passes no check'],
       },
       {
         rule: "root does not read the server's files",
-        file: calls,
+        file: `${scripts}/server.sh`,
         find: 'meta_properties=$(as_kafka cat',
         put: 'meta_properties=$(cat',
         test: [tests, 'go first'],
@@ -119,21 +119,21 @@ export const kafkaInvariants: readonly DataInvariant[] = [
     rules: [
       {
         rule: 'a lower minimum is refused',
-        file: calls,
+        file: `${scripts}/configs.sh`,
         find: '[ "$after" -ge "$before" ]',
         put: 'true',
         test: [tests, 'finalizing 4.1 is refused'],
       },
       {
         rule: "a dedicated controller has Kafka's default",
-        file: calls,
+        file: `${scripts}/configs.sh`,
         find: 'in_file[ids[i]] : 1',
         put: 'in_file[ids[i]] : highest',
         test: [tests, 'finalizing 4.1 is refused'],
       },
       {
         rule: 'an unknown minimum is refused',
-        file: calls,
+        file: `${scripts}/configs.sh`,
         find: 'if (!highest) exit 1',
         put: '',
         test: [tests, 'finalizing 4.1 is refused'],
@@ -142,7 +142,7 @@ export const kafkaInvariants: readonly DataInvariant[] = [
     callSites: [
       {
         rule: 'finalizing checks the minimum',
-        file: calls,
+        file: `${scripts}/configs.sh`,
         find: 'option=--metadata\n  require_minimum_to_survive',
         put: 'option=--metadata',
         test: [tests, 'finalizing 4.1 is refused'],

@@ -17,7 +17,7 @@ export { terminal } from './cli/terminal.js';
 export type { ImageDefinition } from './definition/definition.js';
 export { definitionDigest } from './definition/digest.js';
 export { type Folders, recipeFolder } from './definition/folders.js';
-export { checkDefinition, type LoadedDefinition } from './definition/load.js';
+export { checkDefinition, type LoadedDefinition, type SourceKeys } from './definition/load.js';
 export { createScriptDefinition } from './definition/script-definition.js';
 export { withServiceVersion } from './definition/service-version.js';
 export type {

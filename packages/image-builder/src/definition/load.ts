@@ -10,6 +10,7 @@ import { BuildRefused } from '../build-refused.js';
 import { readContents, type Contents } from './contents.js';
 import { definitionSchema, type ImageDefinition } from './definition.js';
 import { readLimited } from './read-limited.js';
+import type { SourceVariant } from './source.js';
 import { readLock, type SourceLock } from './source-lock.js';
 
 /** The size limit of `image.ts`, which is generous for a hand-written file. */
@@ -25,6 +26,16 @@ export interface LoadedDefinition {
   readonly exactly?: string | undefined;
   /** The location that error messages cite for a script. Default: `image.ts`. */
   readonly origin?: string | undefined;
+  /** How error messages cite the sources. Default: by their fields in `image.ts`. */
+  readonly sourceKeys?: SourceKeys | undefined;
+}
+
+/** The user's keys from which a definition's sources were generated. */
+export interface SourceKeys {
+  /** Begins each message. */
+  readonly origin: string;
+  /** The key behind a field of a source, such as `release` or `variants[0].sha256`. Undefined if the user has not written one. */
+  readonly nameKey: (field: string, variant?: SourceVariant) => string | undefined;
 }
 
 /** Modules that a definition may import without installing them, by specifier. */

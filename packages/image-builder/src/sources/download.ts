@@ -8,6 +8,7 @@ import { fetchDebian } from './fetch-debian.js';
 import { fetchMaven } from './fetch-maven.js';
 import { fetchUrl } from './fetch-url.js';
 import type { Fetcher, ObtainedSource, ObtainOptions } from './obtain.js';
+import type { SourcePlace } from './place.js';
 import { type ListedChecksum, verifySha512 } from './release.js';
 
 /** A variant with its position in the definition, for error messages. */
@@ -26,7 +27,7 @@ const fetchVariant: Fetcher = (variant, context) => {
 /** Downloads a variant, verifies its checksum and caches it. */
 export async function download(
   { variant, at }: Placed,
-  place: string,
+  place: SourcePlace,
   options: ObtainOptions,
 ): Promise<Buffer> {
   const { cacheDir, fetcher = fetchVariant } = options;
@@ -38,7 +39,7 @@ export async function download(
       : [at, 'its publisher lists'];
     throw new BuildRefused(
       'source',
-      `${place}.${field}: ${nameOf(variant)} has SHA-256 ${found}, ${pinned} ${variant.sha256}: not used.`,
+      `${place.locate(field, variant)}: ${nameOf(variant)} has SHA-256 ${found}, ${pinned} ${variant.sha256}: not used.`,
     );
   }
   await keepDownload(cacheDir, variant.sha256, content);
@@ -54,7 +55,7 @@ export function toVariant({ version, url }: PublishedRelease, checksum: string):
 export async function downloadListed(
   release: PublishedRelease,
   listed: ListedChecksum,
-  place: string,
+  place: SourcePlace,
   options: ObtainOptions,
 ): Promise<Pick<ObtainedSource, 'content' | 'variant'>> {
   const { cacheDir, lock, fetcher = fetchVariant } = options;
@@ -67,7 +68,7 @@ export async function downloadListed(
   const checksum = verifySha512(
     content,
     { ...release, ...listed },
-    { place: `${place}.release`, locked: lock?.files[release.url] },
+    { place: place.locate('release'), locked: lock?.files[release.url] },
   );
   await keepDownload(cacheDir, checksum, content);
   return { variant: toVariant(release, checksum), content };

@@ -57,6 +57,7 @@ test('micromamba only downloads the locked build, in a temporary home and withou
   expect(await readFile(join(bin, 'args'), 'utf8')).toMatch(
     /--download-only --no-deps --override-channels --channel=conda-forge --platform=linux-64 .* tool=1\.7\.3=h1_0\n$/,
   );
+  expect(await readFile(join(bin, 'args'), 'utf8')).not.toContain('--quiet');
   const env = await readFile(join(bin, 'env'), 'utf8');
   expect(env).not.toContain('AWS_SECRET_ACCESS_KEY');
   // The temporary home folder is named after this process, so that the next build can remove it if this one is killed.
@@ -84,6 +85,11 @@ test.each([
     'fails',
     'printf "no such build\\n  Could not solve\\n" >&2; exit 1',
     'micromamba failed (no such build Could not solve)',
+  ],
+  [
+    'prints several errors',
+    'printf "warning old\\nerror No tool\\n  in this channel\\n  or platform\\n\\ncritical Could not solve\\n" >&2; exit 1',
+    'micromamba failed (error No tool in this channel or platform)',
   ],
   [
     'downloads another build',

@@ -38,10 +38,10 @@ export async function fetchConda(
     // CONDA_PKGS_DIRS is a comma-separated list and the work folder's name has commas, so the path is relative.
     const own = { HOME: work, XDG_CACHE_HOME: work, CONDA_PKGS_DIRS: basename(packages) };
     const env = { ...childEnvironment('micromamba', process.env), ...own };
+    // `--quiet` would also hide the errors.
     const args = [
       'create',
       '--yes',
-      '--quiet',
       '--download-only',
       '--no-deps',
       '--override-channels',
@@ -82,6 +82,8 @@ function reason(error: unknown): string {
   if ('killed' in error && error.killed === true)
     return `micromamba did not finish within ${String(downloadMs / 1000)} s`;
   const lines = 'stderr' in error && typeof error.stderr === 'string' ? error.stderr.trim().split('\n') : [];
-  // Quote three lines of stderr, because the last is often generic ("Could not solve for environment specs") and the cause precedes it.
-  return `micromamba failed (${lines.slice(-3).join(' ').replaceAll(/\s+/g, ' ').trim() || 'no output'})`;
+  // An error's own line is often generic ("Could not solve for environment specs"), and its cause follows in the next two.
+  const first = lines.findIndex((line) => /^(error|critical) /.test(line));
+  const quoted = first === -1 ? lines.slice(-3) : lines.slice(first, first + 3);
+  return `micromamba failed (${quoted.join(' ').replaceAll(/\s+/g, ' ').trim() || 'no output'})`;
 }

@@ -69,6 +69,24 @@ test("without a network or cache the package is unreachable, with apt's error an
   expect(await readdir(cacheDir)).toEqual([]);
 });
 
+test("the real apt's cause is quoted if a mirror's index does not match its release", async () => {
+  const release = `Suite: bullseye\nDate: Sat, 01 Jan 2022 00:00:00 UTC\nSHA256:\n ${sha256('other')} 5 main/binary-amd64/Packages\n`;
+  mirror.files.set('debian/dists/bullseye/Release', release);
+  mirror.files.set('debian/dists/bullseye/main/binary-amd64/Packages', 'Package: tool\n');
+  await expect(offline()).rejects.toThrow(
+    /\(E: Failed to fetch \S+ (File has unexpected size|Hash Sum mismatch)/,
+  );
+});
+
+test('a mirror that apt only warns of is quoted before the error that follows from it', async () => {
+  await aptWithoutNetwork();
+  const update =
+    'echo "W: Failed to fetch InRelease  Connection refused" >&2; echo "W: Some index files failed" >&2';
+  const script = `#!/bin/sh\ncase "$*" in *update*) ${update} ;; *) echo "E: No tool" >&2; exit 100 ;; esac\n`;
+  await writeFile(join(bin, 'apt-get'), script);
+  await expect(offline()).rejects.toThrow('(W: Failed to fetch InRelease Connection refused; E: No tool)');
+});
+
 const listing = 'mr/binary/tool/1.8.7-1/binfiles';
 
 function publishSnapshot(architecture: string, content: string): void {
@@ -138,9 +156,15 @@ const failed = (more: object): Error => Object.assign(new Error('Command failed:
 
 test.each<[string, object, string]>([
   [
-    'its last output',
-    { stderr: 'W: old\nE: Unable to locate package consul\n' },
+    'its first error',
+    { stderr: 'W: old\nE: Unable to locate package consul\nE: No package\n' },
     'E: Unable to locate package consul',
+  ],
+  ['its last line, if it has no error', { stderr: 'W: old\nKilled\n' }, 'Killed'],
+  [
+    'an error without a login',
+    { stderr: 'E: Failed to fetch http://a:b@host/x' },
+    'E: Failed to fetch http://host/x',
   ],
   ['the command, if there was no output', { stderr: '' }, 'Command failed: apt-get'],
   ['a timeout with its duration', { stderr: '', killed: true }, 'it timed out after 180 s'],

@@ -47,6 +47,8 @@ async function fetchWithApt(
   await mkdir(cacheDir, { recursive: true });
   const state = join(cacheDir, partName(`apt-${variant.sha256.slice(0, 12)}-${randomUUID()}`));
   await mkdir(state, { mode: 0o700 });
+  // `apt-get update` only warns of an unreachable mirror, and the download then fails without naming that cause.
+  let warning: string | undefined;
   try {
     const list = join(state, 'sources.list');
     await mkdir(join(state, 'lists', 'partial'), { recursive: true });
@@ -67,7 +69,8 @@ async function fetchWithApt(
     ].flatMap((option) => ['-o', option]);
     const env = childEnvironment('apt', process.env);
     const call = { cwd: state, env, timeout: aptMs, ...(signal === undefined ? {} : { signal }) };
-    await run('apt-get', [...options, '-qq', 'update'], call);
+    const { stderr } = await run('apt-get', [...options, '-qq', 'update'], call);
+    warning = findFirstError(stderr);
     await run(
       'apt-get',
       [...options, '-qq', 'download', `${variant.package}=${variant.packageVersion}`],
@@ -79,7 +82,8 @@ async function fetchWithApt(
   } catch (error) {
     signal?.throwIfAborted();
     if (error instanceof Unreachable) throw error;
-    throw new Unreachable(`apt cannot get ${variant.package} ${variant.packageVersion} (${reason(error)})`, {
+    const because = [warning ?? [], reason(error)].flat().join('; ');
+    throw new Unreachable(`apt cannot get ${variant.package} ${variant.packageVersion} (${because})`, {
       cause: error,
     });
   } finally {
@@ -87,11 +91,20 @@ async function fetchWithApt(
   }
 }
 
-/** Describes an apt-get failure, using its last line of stderr if there is one. */
+/** Describes an apt-get failure, using its first error if there is one. Later lines only sum up. */
 export function reason(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   if ('code' in error && error.code === 'ENOENT') return 'apt-get is not installed';
   if ('killed' in error && error.killed === true) return `it timed out after ${String(aptMs / 1000)} s`;
   const stderr = 'stderr' in error && typeof error.stderr === 'string' ? error.stderr.trim() : '';
-  return stderr === '' ? error.message : (stderr.split('\n').at(-1) ?? '');
+  return stderr === '' ? error.message : (findFirstError(stderr) ?? stderr.split('\n').at(-1) ?? '');
+}
+
+/** apt's first error or failed fetch, without the credentials of a URL. */
+function findFirstError(stderr: string): string | undefined {
+  const [line] = /^(E: |W: Failed to fetch ).*/m.exec(stderr) ?? [];
+  return line
+    ?.replaceAll(/(?<=:\/\/)\S*@/g, '')
+    .replaceAll(/\s+/g, ' ')
+    .trim();
 }

@@ -66,6 +66,16 @@ test('a wrong checksum fails the build without trying other variants or caching 
   expect(await readdir(cacheDir)).toEqual([]);
 });
 
+test("a generated source is cited by the user's keys, where there are any", async () => {
+  const sourceKeys: ObtainOptions['sourceKeys'] = {
+    origin: 'The image of demo',
+    nameKey: (_, variant) => (variant?.kind === 'debian' ? `versions.${variant.version}` : undefined),
+  };
+  await expect(obtain({ fetcher: fetched({}), sourceKeys })).rejects.toThrow(
+    'The image of demo: "tool" is unreachable: no server answers; versions.1.8.7: no server answers.',
+  );
+});
+
 test('if all variants are unreachable, each is reported with its reason', async () => {
   await expect(obtain({ fetcher: fetched({}) })).rejects.toThrow(
     'image.ts of demo v1: sources[0]: "tool" is unreachable: variants[0]: no server answers; variants[1]: no server answers.',

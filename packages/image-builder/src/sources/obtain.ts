@@ -1,5 +1,6 @@
 import { BuildRefused } from '../build-refused.js';
 import type { ImageDefinition } from '../definition/definition.js';
+import type { SourceKeys } from '../definition/load.js';
 import type { SourceLock } from '../definition/source-lock.js';
 import type { ArchivePackage, PublishedRelease, Source, SourceVariant } from '../definition/source.js';
 import {
@@ -13,6 +14,7 @@ import {
 import { nameOf, originOf } from './describe.js';
 import { readDownloadCache } from './download-cache.js';
 import { download, downloadListed, type Placed, toVariant } from './download.js';
+import { placeSource, type SourcePlace } from './place.js';
 import { fetchChecksum, verifyFileSignature } from './release.js';
 import { Unreachable } from './unreachable.js';
 
@@ -55,6 +57,7 @@ export interface ObtainOptions extends FetchContext, ArchiveContext {
   readonly lock?: SourceLock | undefined;
   /** A required upstream version, which rules out fallback to other versions. By default a fallback is allowed and reported. */
   readonly exactly?: string | undefined;
+  readonly sourceKeys?: SourceKeys | undefined;
   /** Receives a progress message before each download, which may take minutes. */
   readonly tell?: ((news: string) => void) | undefined;
 }
@@ -63,14 +66,15 @@ export interface ObtainOptions extends FetchContext, ArchiveContext {
 interface Missed {
   readonly kind: SourceVariant['kind'];
   readonly origin: string;
-  readonly at: string;
+  /** The user's key for it, if there is one. */
+  readonly key: string | undefined;
   readonly because: string;
 }
 
-/** A source to obtain, with its position for error messages, such as `image.ts of consul v2: sources[0]`. */
+/** A source to obtain. */
 interface SourceRequest {
   readonly source: Source;
-  readonly place: string;
+  readonly place: SourcePlace;
   readonly options: ObtainOptions;
 }
 
@@ -80,17 +84,13 @@ interface SourceRequest {
  * causes a fallback; a wrong checksum or signature fails the build, because it may indicate tampering.
  */
 export async function obtain(
-  { name: image, version, sources }: Pick<ImageDefinition, 'name' | 'version' | 'sources'>,
+  definition: Pick<ImageDefinition, 'name' | 'version' | 'sources'>,
   index: number,
   options: ObtainOptions,
 ): Promise<ObtainedSource> {
-  const source = sources[index];
+  const source = definition.sources[index];
   if (source === undefined) throw new Error(`there is no source ${index}`);
-  const asked: SourceRequest = {
-    source,
-    place: `image.ts of ${image} ${version}: sources[${index}]`,
-    options,
-  };
+  const asked: SourceRequest = { source, place: placeSource(definition, index, options.sourceKeys), options };
   const eligible = source.variants
     .map((variant, at): Placed => ({ variant, at: `variants[${at}]` }))
     .filter(({ variant: { kind } }) => options.only === undefined || kind === options.only)
@@ -99,7 +99,7 @@ export async function obtain(
   if (eligible.length === 0 && !hasRelease) {
     const which = options.exactly === undefined ? '' : ` and version ${options.exactly}`;
     const why = `"${source.name}" has no variant of kind "${options.only ?? ''}"${which}.`;
-    throw new BuildRefused('source', `${asked.place}.variants: ${why}`);
+    throw new BuildRefused('source', `${asked.place.locate('variants')}: ${why}`);
   }
   const released = hasRelease ? await obtainFromPublisher(asked) : [];
   if ('content' in released) return released;
@@ -150,10 +150,13 @@ async function obtainFromArchive(
     if (!(error instanceof Unreachable)) throw error;
     // An outage must not replace a locked package by another distributor's build, which may be older or use other libraries.
     if (locked !== undefined && options.exactly !== undefined)
-      throw new BuildRefused('source', `${place}: the locked "${name}" is unreachable: ${error.message}.`);
+      throw new BuildRefused(
+        'source',
+        `${place.source}: the locked "${name}" is unreachable: ${error.message}.`,
+      );
     const isMirrored = toMirrorUrl(archive.url, archive, options) !== archive.url;
     const origin = isMirrored ? archive.mirrorVariable : new URL(archive.url).host;
-    return [{ kind: 'url', at: 'archive', because: error.message, origin }];
+    return [{ kind: 'url', key: place.nameKey('archive'), because: error.message, origin }];
   }
 }
 
@@ -170,11 +173,14 @@ async function obtainFromRelease(
     return { name, variant: toVariant(release, locked.sha256), content: known, passedOver: [] };
   options.tell?.(`getting ${url}`);
   try {
-    const file = await fetchChecksum(release, `${place}.release`, { locked, signal });
+    const file = await fetchChecksum(release, place, { locked, signal });
     const { variant, content } = await downloadListed(release, file, place, options);
     // Verify the signature of a cached file too, because the cache only proves its checksum.
     if (fileSignature !== undefined)
-      await verifyFileSignature(content, fileSignature, { place: `${place}.release.fileSignature`, signal });
+      await verifyFileSignature(content, fileSignature, {
+        place: place.locate('release.fileSignature'),
+        signal,
+      });
     const isNew = locked === undefined ? { accordingTo: file.accordingTo } : {};
     return { name, variant, content, passedOver: [], ...isNew };
   } catch (error) {
@@ -183,12 +189,15 @@ async function obtainFromRelease(
 }
 
 /** Converts an `Unreachable` error into a fallback reason, and rethrows any other error. */
-function missedRelease(error: unknown, place: string, what: string): Omit<Missed, 'origin'> {
+function missedRelease(error: unknown, place: SourcePlace, what: string): Omit<Missed, 'origin'> {
   if (!(error instanceof Unreachable)) throw error;
   // A missing file probably means a mistyped version, which must not fall back to another version.
   if (error.isMissing)
-    throw new BuildRefused('source', `${place}.release: ${error.message}: its publisher has no ${what}.`);
-  return { kind: 'url', at: 'release', because: error.message };
+    throw new BuildRefused(
+      'source',
+      `${place.locate('release')}: ${error.message}: its publisher has no ${what}.`,
+    );
+  return { kind: 'url', key: place.nameKey('release'), because: error.message };
 }
 
 async function obtainFromCache(
@@ -233,11 +242,14 @@ async function downloadFirstReachable(
       };
     } catch (error) {
       if (!(error instanceof Unreachable)) throw error;
-      missed.push({ kind: variant.kind, origin: originOf(variant), at, because: error.message });
+      const key = place.nameKey(at, variant);
+      missed.push({ kind: variant.kind, origin: originOf(variant), key, because: error.message });
     }
   }
-  const reasons = missed.map(({ at, because }) => `${at}: ${because}`).join('; ');
-  throw new BuildRefused('source', `${place}: "${name}" is unreachable: ${reasons}.`);
+  const reasons = missed
+    .map(({ key, because }) => (key === undefined ? because : `${key}: ${because}`))
+    .join('; ');
+  throw new BuildRefused('source', `${place.source}: "${name}" is unreachable: ${reasons}.`);
 }
 
 const describeMissed = ({ kind, because }: Missed): string => `${kind}: ${because}`;

@@ -3,6 +3,7 @@ import { BuildRefused } from '../build-refused.js';
 import type { LockedFile } from '../definition/source-lock.js';
 import type { FileSignature, PublishedRelease } from '../definition/source.js';
 import { fetchUrl } from './fetch-url.js';
+import type { SourcePlace } from './place.js';
 import { isSignedBy, readPinnedKey, readPublisherKey } from '../definition/openpgp.js';
 
 /** Download limits for checksum lists and signatures, which are only a few kilobytes. */
@@ -13,16 +14,16 @@ export type ListedChecksum = LockedFile | { readonly sha512: string; readonly ac
 
 /**
  * Reads an upstream file's checksum from the publisher's list, after verifying the list's signature, and compares a SHA-256 with the lock.
- * Throws `Unreachable`, or {@link BuildRefused} with a message that begins with `place`.
+ * Throws `Unreachable`, or {@link BuildRefused} with a message that begins with the field's place.
  */
 export async function fetchChecksum(
   release: PublishedRelease,
-  place: string,
+  place: SourcePlace,
   { locked, signal }: { readonly locked?: LockedFile | undefined; readonly signal?: AbortSignal | undefined },
 ): Promise<ListedChecksum> {
   const { url, checksums, signature, fileSignature } = release;
   const refused = (field: string, why: string): BuildRefused =>
-    new BuildRefused('source', `${place}.${field}: ${why}: not used.`);
+    new BuildRefused('source', `${place.locate(`release.${field}`)}: ${why}: not used.`);
   const list = await fetchUrl({ url: checksums }, signal, limits);
   let signer =
     fileSignature === undefined

@@ -14,7 +14,7 @@ import { removeDeadParts } from '../sources/part.js';
  * and its errors go to the log only. New upstream files are added to the lock file.
  */
 export async function obtainAll(
-  { definition, lock, exactly }: LoadedDefinition,
+  { definition, lock, exactly, sourceKeys }: LoadedDefinition,
   settings: Pick<BuildSettings, 'cacheDir' | 'environment' | 'sourceKind' | 'signal' | 'fetcher' | 'watch'>,
   { tell, log }: { readonly tell?: (news: string) => void; readonly log?: Pick<BuildLog, 'write'> } = {},
 ): Promise<ObtainedSource[]> {
@@ -22,7 +22,7 @@ export async function obtainAll(
   await removeDeadParts(cacheDir);
   const obtained: ObtainedSource[] = [];
   const indexes = new Map<string, Promise<string>>();
-  const options = { indexes, cacheDir, environment, only, signal, fetcher, lock, exactly, tell };
+  const options = { indexes, cacheDir, environment, only, signal, fetcher, lock, exactly, sourceKeys, tell };
   for (const [index, source] of definition.sources.entries()) {
     if (source.follows !== undefined) {
       obtained.push(...(await obtainFollower(definition, source, obtained, options)));

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ServiceImages } from '@moult/image-builder';
 import { definitionDigest, type LoadedDefinition } from '@moult/image-builder/internal';
+import { obtainAll } from '@moult/image-builder/internal/build-steps';
 import { expect, onTestFinished, test } from 'vitest';
 import { defineCluster } from '../account/settings/define-cluster.js';
 import { resolveCluster } from './resolve.js';
@@ -105,4 +106,16 @@ test('a file elsewhere is added with its mode', async () => {
 
 test('a stored definition that the recipe does not support is refused', async () => {
   await expect(compose({}, { version: '9.9.9' })).rejects.toThrow(/service\.version.*must be 1\.2\.3/);
+});
+
+test.each([
+  [{}, 'The image of orders: '],
+  [{ recipe: {} }, 'The image of orders: create.versions.1.2.3.sha256 in kv.moult.yaml: '],
+])("a failed download of the image %j names the user's key instead of image.ts", async (image, begin) => {
+  const loaded = await compose(image);
+  const variants = [{ kind: 'url', version: '1.2.3', url, sha256 }] as const;
+  const definition = { ...loaded.definition, sources: [{ name: 'kv', variants }] };
+  const fetcher = (): Promise<Buffer> => Promise.resolve(Buffer.from('other'));
+  const settings = { cacheDir: await temporaryFolder(), environment: {}, fetcher, watch: () => undefined };
+  await expect(obtainAll({ ...loaded, definition }, settings)).rejects.toThrow(`${begin}${url} has SHA-256`);
 });

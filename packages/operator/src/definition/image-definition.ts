@@ -14,6 +14,7 @@ import {
   type ResolvedFile,
   type ResolvedImage,
 } from './resolved.js';
+import { nameSourceKeys } from './source-keys.js';
 
 /** The folder on the image for Moult's scripts and their generated files. The user's files may not be placed there. */
 const reservedFolder = '/usr/lib/moult/';
@@ -89,15 +90,13 @@ export async function buildImageDefinition(
     provision: [...(recipe.provision ?? []), ...scripts],
     tests: [...recipe.tests, ...tests],
   };
-  const loaded = await checkDefinition(composed, {
-    file: `The image of ${name}`,
-    folder: options.folder,
-    contents,
-  });
+  const origin = `The image of ${name}`;
+  const loaded = await checkDefinition(composed, { file: origin, folder: options.folder, contents });
   const { lock } = loaded;
   return {
     ...loaded,
-    origin: `The image of ${name}`,
+    origin,
+    sourceKeys: nameSourceKeys(source.definition, origin),
     lock: lock && { path: lock.path, files: { ...lock.files, ...images.checksums } },
     exactly: options.substitute ? undefined : service.version,
   };

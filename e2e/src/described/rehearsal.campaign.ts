@@ -71,6 +71,20 @@ test('one hidden key fails a rehearsal that survives the death of a member', asy
   expect(await readRecord()).toBeNull();
 });
 
+test('a finalization that deletes a key fails the rehearsal', async () => {
+  const finalize = `finalize:
+  ask: { format: { run: [etcdctl, get, format, --print-value-only], as: text } }
+  done: format == series
+  change: raise the format to {series}
+  call:
+    run: [sh, -c, 'etcdctl get "" --prefix --keys-only | grep -e -0000020 | xargs etcdctl del; etcdctl put format {series}']
+`;
+  const { failures, finalized } = await readOutcome(await rehearse(`${example}${finalize}`, '', 1));
+  expect(finalized?.target).toBe('3.5.16');
+  expect(failures).toEqual([expect.stringMatching(/write was lost.*lacks 1 of \d+ .*-0000020/)]);
+  expect(await readRecord()).toBeNull();
+});
+
 test('a rehearsal in which no write is acknowledged fails, and quotes the script', async () => {
   const said = await rehearse(
     edit('while read -r key; do', 'etcdctl no-such-verb\n    while read -r key; do'),

@@ -20,6 +20,7 @@ export { findingLines } from './adopted/survey/finding.js';
 export { accessCommand } from './commands/access/index.js';
 export type { Command } from './commands/command.js';
 export { createCommand } from './commands/create/index.js';
+export { finalizeCommand } from './commands/finalize/index.js';
 export { preflightCommand } from './commands/preflight/index.js';
 export { resumeCommand } from './commands/resume/index.js';
 export { rollbackCommand } from './commands/rollback/index.js';

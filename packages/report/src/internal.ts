@@ -14,7 +14,8 @@ export {
   type LeaderTerm,
   type VoterCount,
 } from './model/quorum.js';
-export type { TerraformCall } from './build/terraform-calls.js';
+export type { Finalized, TerraformCall } from './build/cluster-spans.js';
+export { isDone } from './build/last-phase.js';
 export type {
   Latencies,
   TrafficBucket,

@@ -29,6 +29,8 @@ export interface RehearsalRecord {
   readonly cloud: 'aws' | 'local';
   /** The settings that the rehearsal had to replace in order to run on its cloud, one sentence each. */
   readonly substitutions: readonly string[];
+  /** The version that the rehearsal finalized the upgrade to. Absent if it finalized nothing. */
+  readonly finalized?: string | undefined;
   /** When the rehearsal passed, in ISO 8601 format. */
   readonly passed: string;
 }
@@ -52,6 +54,7 @@ const schema: z.ZodType<RehearsalRecord> = z.object({
   scenario: z.string(),
   cloud: z.enum(['aws', 'local']),
   substitutions: z.array(z.string()),
+  finalized: z.string().optional(),
   passed: z.string(),
 });
 

@@ -1,12 +1,6 @@
-import {
-  type Check,
-  hasTerms,
-  intervalsOf,
-  type ObservedQuorum,
-  type ObservedTraffic,
-} from '@moult/report/internal';
+import { type Check, hasTerms, type ObservedQuorum, type ObservedTraffic } from '@moult/report/internal';
 import { hasLeader, type Plan } from '@moult/rolling-upgrade/internal';
-import type { Evidence } from './evidence.js';
+import { type Evidence, listIntervals } from './evidence.js';
 import { samplingCheck, clientsActiveCheck } from './clients-active.js';
 import { configurationCheck } from './configuration.js';
 import { dataChecks } from './data.js';
@@ -37,17 +31,19 @@ export interface SummedUp {
  * the host is. The report's `verdictOf` combines all checks. Pure.
  */
 export function safetyChecks(evidence: Evidence, { plan }: Pick<SummedUp, 'plan'>): readonly Check[] {
-  const { watched, run, scripted } = evidence;
+  const { watched, run, scripted, finalized } = evidence;
   const everyMs = scripted?.sampling.everyMs;
   const whole = [...run.entries, ...(evidence.followed?.entries ?? [])];
+  // Safety rule: the clients and the samples must cover a finalization too, or a pause during it would go unmeasured.
+  const events = [...whole, ...(finalized === undefined ? [] : [{ at: finalized.to }])];
   return [
     ...(hasWorkload(evidence)
-      ? [...writeChecks(evidence), clientsActiveCheck(watched.record, whole)]
+      ? [...writeChecks(evidence), clientsActiveCheck(watched.record, events)]
       : [noWorkloadCheck]),
     samplingCheck({
       nodes: listSampledNodes(plan),
       samples: watched.samples,
-      entries: whole,
+      entries: events,
       maxGapMs: evidence.maxOutageMs,
       everyMs,
     }),
@@ -96,7 +92,7 @@ export function speedChecks(evidence: Evidence, { plan, quorum, traffic }: Summe
   const sized = (checks: readonly Check[], isAsked: boolean): readonly Check[] =>
     isCopy && !isAsked ? checks.map(asRemark) : checks;
   const hasOutageBudget = asked.outage || asked.rest;
-  const intervals = runs.flatMap(intervalsOf);
+  const intervals = listIntervals(evidence);
   return [
     ...sized(successCheck(record, rules), asked.rest),
     ...sized(outageCheck({ record, traffic, intervals }, by(hasOutageBudget)), hasOutageBudget),

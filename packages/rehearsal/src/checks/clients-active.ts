@@ -12,7 +12,7 @@ const asked = 'every member was sampled throughout the run';
  */
 export function clientsActiveCheck(
   { schedule, operations, groups, scriptStatus }: TrafficRecord,
-  entries: readonly Entry[],
+  entries: readonly Pick<Entry, 'at'>[],
 ): Check {
   const ended = entries.at(-1)?.at ?? schedule.to;
   const hasWrites = operations.some(
@@ -40,7 +40,7 @@ const maxMissingShare = 0.05;
 export interface SamplingParts {
   readonly nodes: readonly string[];
   readonly samples: readonly QuorumSample[];
-  readonly entries: readonly Entry[];
+  readonly entries: readonly Pick<Entry, 'at'>[];
   /**
    * The longest allowed write pause (ms). A shorter gap between health polls is tolerated, because the client traffic would reveal any harm
    * during it.

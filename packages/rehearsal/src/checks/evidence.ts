@@ -1,13 +1,16 @@
-import type {
-  Environment,
-  ExpectedEnd,
-  ImageFacts,
-  NodeFacts,
-  ObservedLoad,
-  ReportParts,
-  TerraformCall,
-  TerraformChange,
+import {
+  type Environment,
+  type ExpectedEnd,
+  type Finalized,
+  type ImageFacts,
+  intervalsOf,
+  type NodeFacts,
+  type ObservedLoad,
+  type ReportParts,
+  type TerraformCall,
+  type TerraformChange,
 } from '@moult/report/internal';
+import type { Interval } from '@moult/history-checker/internal';
 import type { ScriptedWorkload } from '@moult/service';
 import type { RequestedSpeed } from './speed.js';
 import type { ReadBack } from '../traffic/read-back.js';
@@ -26,6 +29,8 @@ export interface Evidence {
   readonly run: RunRead;
   /** A second run that the scenario started after the upgrade, such as a rollback; null if there was none. */
   readonly followed: RunRead | null;
+  /** The finalization that followed the upgrade; undefined if none began. */
+  readonly finalized?: Finalized | undefined;
   readonly expected: ExpectedEnd;
   readonly releaseBefore: string;
   readonly images: { readonly from: ImageFacts; readonly to: ImageFacts };
@@ -54,4 +59,13 @@ export interface Evidence {
   /** Which speed limits the user set explicitly. Exceeding those fails the rehearsal even if the host was overloaded. */
   readonly asked: RequestedSpeed;
   readonly environment: Environment;
+}
+
+/** The steps that a write pause may fall into: those of the upgrade, and a rollback or a finalization after it. Pure. */
+export function listIntervals({ run, followed, finalized }: Evidence): readonly Interval[] {
+  return [
+    ...intervalsOf(run.entries),
+    ...intervalsOf(followed?.entries ?? []),
+    ...(finalized === undefined ? [] : [{ name: 'finalize', from: finalized.from, to: finalized.to }]),
+  ];
 }

@@ -83,6 +83,14 @@ test('a passed rehearsal records the definitions as written, the versions that r
   expect(err).toMatch(/substituted: .*arm64[^]*record: .*\nPASSED/);
 });
 
+test('the summary and the record say that the upgrade was finalized', async () => {
+  const project = await editedProject();
+  const outcome = { ...green.outcome, finalized: { target: '3.5', ms: 1_500 } };
+  const { err } = await run(project, '--record copy.json', { ...passed(), outcome } as RehearsalResult);
+  expect(err).toContain('finalized to 3.5 in 1.5 s');
+  expect((await copyIn(project))?.finalized).toBe('3.5');
+});
+
 test('the report names each substitution once', async () => {
   const project = await editedProject("image: { architecture: 'arm64' }");
   const { request } = await run(project, '');

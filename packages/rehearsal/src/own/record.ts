@@ -60,6 +60,7 @@ export async function recordResult(
     scenario,
     cloud,
     substitutions,
+    finalized: result.outcome.finalized?.target,
     passed,
   } as const;
   const path = await writeRehearsalRecord(request.home, record, request.copy);

@@ -8,10 +8,10 @@ const quietMs = 3_000;
 /** When a scenario last changed the cluster (epoch ms); undefined if the journal cannot tell. Pure. */
 export function findLastChange(
   { own }: Pick<RehearsedService, 'own'>,
-  { run, followed }: Pick<ScenarioResult, 'followed' | 'run'>,
+  { run, followed, finalized }: Pick<ScenarioResult, 'finalized' | 'followed' | 'run'>,
 ): number | undefined {
   // A definition's cluster settings and hooks follow its run.
-  return own === undefined ? (followed ?? run)?.entries.at(-1)?.at : undefined;
+  return own === undefined ? (finalized?.to ?? (followed ?? run)?.entries.at(-1)?.at) : undefined;
 }
 
 /**

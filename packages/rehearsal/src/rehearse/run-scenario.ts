@@ -94,6 +94,7 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
     commands: chooseCommands(service, to, images),
     privateKey: throwaway.login.privateKey,
     say: (line) => show.say(line),
+    beginPhase: (name) => show.phase(name),
   };
   const { played, ...seen } = await runUnderTraffic(parts, stage, cluster.route, { clients, load });
   const run = played.run ?? noRun(created, to.name);
@@ -112,6 +113,7 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
   return {
     run,
     followed: played.followed ?? null,
+    finalized: played.finalized,
     faults: played.faults,
     scenario: played.checks,
     ...seen,

@@ -35,6 +35,7 @@ export function verdictLines(
     ]),
     '',
     versions,
+    ...finalizationLine(outcome),
     lostWrites.sentence,
     ...figureLine('heavy load', load),
     ...figureLine('longest write pause', writePause),
@@ -49,6 +50,10 @@ export function verdictLines(
     ...recordLines(outcome),
     ...endLines(report.verdict),
   ];
+}
+
+function finalizationLine({ finalized }: JudgedOutcome): readonly string[] {
+  return finalized === undefined ? [] : [`finalized to ${finalized.target} in ${secondsText(finalized.ms)}`];
 }
 
 function recordLines({ record }: JudgedOutcome): readonly string[] {

@@ -48,6 +48,7 @@ export async function writeReport(
     longestGapMs: report.traffic?.gaps[0]?.ms ?? null,
     acknowledged: report.traffic?.writes.acknowledged ?? null,
     ...(report.load !== undefined && { load: report.load }),
+    ...selectFinalized(evidence),
   };
   const { samples, record, host } = watched;
   const { operations } = record;
@@ -64,6 +65,11 @@ export async function writeReport(
   await writeFile(join(folder, 'outcome.json'), `${JSON.stringify(outcome, undefined, 2)}\n`);
   if (report.verdict.kind === 'passed') await rm(join(folder, 'work'), { recursive: true, force: true });
   return { kind: 'judged', outcome, report };
+}
+
+function selectFinalized({ finalized }: Evidence): Pick<JudgedOutcome, 'finalized'> {
+  if (finalized?.outcome !== 'succeeded') return {};
+  return { finalized: { target: finalized.target, ms: finalized.to - finalized.from } };
 }
 
 function linesOf(values: readonly unknown[]): string {

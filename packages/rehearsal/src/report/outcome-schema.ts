@@ -38,6 +38,8 @@ const judgedSchema = z.object({
   acknowledged: z.number().nullable(),
   /** Only with `--load heavy`: the rate that the load reached. */
   load: loadSchema.optional(),
+  /** Only if the upgrade was finalized: to which version, and how long that took. */
+  finalized: z.object({ target: z.string(), ms: z.number() }).optional(),
   /** Only for a defined cluster: the parts of its definitions that were replaced, a sentence each. */
   substitutions: z.array(z.string()).readonly().optional(),
   /**

@@ -1,11 +1,5 @@
 import { reportOf } from '@moult/report';
-import {
-  type Check,
-  intervalsOf,
-  replacementsOf,
-  type ReportParts,
-  type RunReport,
-} from '@moult/report/internal';
+import { type Check, replacementsOf, type ReportParts, type RunReport } from '@moult/report/internal';
 import { hasWorkload, safetyChecks, speedChecks } from '../checks/checks.js';
 import { leftoversCheck } from '../checks/leftovers.js';
 import { listSampledNodes } from '../checks/resize.js';
@@ -14,7 +8,7 @@ import type { PhaseTime } from '../show/show.js';
 import { summariseQuorum } from '../traffic/quorum-summary.js';
 import { defaultSampling } from '../traffic/sampler.js';
 import { summariseTraffic } from '../traffic/summary.js';
-import type { Evidence } from '../checks/evidence.js';
+import { type Evidence, listIntervals } from '../checks/evidence.js';
 
 /**
  * Runs the checks on a rehearsal's observations. The linearizability check is slow, so this runs only once, and the check for leftover
@@ -23,8 +17,7 @@ import type { Evidence } from '../checks/evidence.js';
 export function judgeEvidence(evidence: Evidence): ReportParts {
   const { run, followed, watched, maxOutageMs, expected, asked } = evidence;
   const { entries, plan } = run;
-  // Collects the steps of the upgrade and of any rollback after it, because a write pause may fall into either run.
-  const intervals = [...intervalsOf(entries), ...intervalsOf(followed?.entries ?? [])];
+  const intervals = listIntervals(evidence);
   const nodes = listSampledNodes(plan);
   const replacements = replacementsOf(entries);
   const { everyMs } = evidence.scripted?.sampling ?? defaultSampling;
@@ -45,6 +38,7 @@ export function judgeEvidence(evidence: Evidence): ReportParts {
     images: evidence.images,
     terraform: evidence.terraform,
     terraformCalls: evidence.terraformCalls ?? [],
+    finalized: evidence.finalized,
     nodes: evidence.nodes,
     faults: evidence.faults,
     environment: evidence.environment,

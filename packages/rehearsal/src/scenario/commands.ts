@@ -3,6 +3,7 @@ import {
   type ClusterSession,
   type CopySource,
   createCommand,
+  finalizeCommand,
   resumeCommand,
   rollbackCommand,
   upgradeCommand,
@@ -36,6 +37,7 @@ export interface RehearsedCommands {
   readonly upgrade: Command;
   readonly resume: Command;
   readonly rollback: Command;
+  readonly finalize: Command;
   /** Set for a definition: the one that `upgrade` applies. */
   readonly defined?: { readonly target: DerivedDefinition };
 }
@@ -64,6 +66,7 @@ export function chooseCommands(
       upgrade: (session) => awaitExitCode(executeOnRelease(upgradeCommand, {}, session)),
       resume: (session) => awaitExitCode(executeOnRelease(resumeCommand, { because }, session)),
       rollback: (session) => awaitExitCode(executeOnRelease(rollbackCommand, {}, session)),
+      finalize: (session) => awaitExitCode(executeOnRelease(finalizeCommand, {}, session)),
     };
   const start = deriveStart(own, service.from, images.from.id);
   const definition = to === service.neverHealthy ? own.neverHealthy : own.to;
@@ -75,6 +78,7 @@ export function chooseCommands(
     upgrade: (session) => runOnDerived(target, session, applyDefinition),
     resume: (session) => runOnDerived(target, session, (cluster) => cluster.resume(because, options)),
     rollback: (session) => runOnDerived(target, session, (cluster) => cluster.rollback(options)),
+    finalize: (session) => runOnDerived(target, session, (cluster) => cluster.finalize()),
     defined: { target },
   };
 }

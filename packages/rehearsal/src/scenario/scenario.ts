@@ -1,10 +1,11 @@
 import type { ClusterRelease } from '@moult/cli';
 import type { LocalCloud } from '@moult/local-cloud';
-import type { Check, ExpectedEnd, ReportParts } from '@moult/report/internal';
+import type { Check, ExpectedEnd, Finalized, ReportParts } from '@moult/report/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { ClusterSession } from '@moult/operator/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import type { RehearsedCommands } from './commands.js';
+import { finalizeUpgrade } from './finalize.js';
 import type { RehearsedService } from '../rehearsed-service.js';
 import type { RunWatch } from '../watch/run-watch.js';
 import { readRun, type RunRead } from '../watch/journal.js';
@@ -32,6 +33,8 @@ export interface ScenarioContext {
   /** The SSH private key, as text. */
   readonly privateKey: string;
   readonly say: (line: string) => void;
+  /** Ends the phase of the upgrade in the output, and begins another. */
+  readonly beginPhase: (name: string) => void;
 }
 
 /** The runs, faults and checks of a finished scenario. */
@@ -40,6 +43,8 @@ export interface ScenarioResult {
   readonly run: RunRead | null;
   /** A second run that the scenario started afterwards, such as a rollback. */
   readonly followed?: RunRead;
+  /** The finalization that followed the run; undefined if none began. */
+  readonly finalized?: Finalized | undefined;
   readonly faults: ReportParts['faults'];
   /** The scenario's own checks. */
   readonly checks: readonly Check[];
@@ -92,16 +97,18 @@ export async function runOf({
   return run?.run === created.run ? null : run;
 }
 
-/** Runs a scenario. If it throws, its run is still evaluated and its own checks are undecided. Rejects after an interrupt. */
+/** Runs a scenario, and finalizes its upgrade. If it throws, its run is still evaluated and its own checks are undecided. Rejects after an interrupt. */
 export async function playScenario(
-  { play }: Pick<Scenario, 'play'>,
+  scenario: Pick<Scenario, 'play' | 'rollsBack'>,
   stage: ScenarioContext,
 ): Promise<ScenarioResult> {
   const { first: stop } = stage.session.interrupts;
   try {
-    const played = await play(stage);
+    const played = await scenario.play(stage);
     stop.throwIfAborted();
-    return played;
+    const result = await finalizeUpgrade(scenario, stage, played);
+    stop.throwIfAborted();
+    return result;
   } catch (error) {
     stop.throwIfAborted();
     const because = errorMessage(error);

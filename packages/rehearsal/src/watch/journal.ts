@@ -1,5 +1,10 @@
 import { S3Journal } from '@moult/aws';
-import { type RunRecord, S3CurrentRun } from '@moult/aws/internal';
+import {
+  type FinalizationEntry,
+  type RunRecord,
+  S3CurrentRun,
+  S3FinalizationJournal,
+} from '@moult/aws/internal';
 import { type ClusterSession, observeCurrentRun } from '@moult/operator/internal';
 import type { Entry, Plan } from '@moult/rolling-upgrade/internal';
 
@@ -26,6 +31,12 @@ export async function readRun(where: Where): Promise<RunRead | null> {
   if (record === null) return null;
   const [plan] = entries.flatMap(({ fact }) => (fact.kind === 'plan-accepted' ? [fact.plan] : []));
   return plan === undefined ? null : { run: record.run, intent: record.intent, plan, entries };
+}
+
+/** Reads the events of a cluster's finalizations from the state bucket. */
+export async function readFinalizationEntries(where: Where): Promise<readonly FinalizationEntry[]> {
+  const place = { bucket: where.stateBucket, prefix: prefixOf(where) };
+  return (await new S3FinalizationJournal(where.clients.s3, place).read()).entries;
 }
 
 /** Follows the journal of a run in another process, and reads each entry once. */

@@ -17,3 +17,9 @@ const kinds: ReadonlySet<string> = new Set<PhaseFact['kind']>([
 export function lastPhase(entries: readonly Entry[]): PhaseFact | undefined {
   return entries.map(({ fact }) => fact).findLast((fact): fact is PhaseFact => kinds.has(fact.kind));
 }
+
+/** Whether a run has finished all its work. */
+export function isDone(entries: readonly Entry[]): boolean {
+  const last = lastPhase(entries);
+  return last?.kind === 'finished' && last.outcome === 'done';
+}

@@ -8,15 +8,15 @@ import { reportVersion, type RunReport } from '../model/report.js';
 import type { Lane, Timeline } from '../model/timeline.js';
 import type { ObservedTraffic } from '../model/traffic.js';
 import type { Check } from '../model/verdict.js';
+import { addClusterSpans, type Finalized, type TerraformCall } from './cluster-spans.js';
 import { derivedChecks } from './derived-checks.js';
-import { lastPhase } from './last-phase.js';
+import { isDone, lastPhase } from './last-phase.js';
 import { lanesOf } from './lanes.js';
 import { checkLoad } from './load-check.js';
 import { type Fault, marksOf } from './marks.js';
 import { type NodeFacts, nodeRowsOf } from './node-rows.js';
 import { runChecksOf } from './run-checks.js';
 import { type StepTaken, stepsTaken } from './steps-taken.js';
-import { addTerraformCalls, type TerraformCall } from './terraform-calls.js';
 import { type ExpectedEnd, verdictOf } from './verdict-of.js';
 import type { Gate } from '../model/gate.js';
 import type { PlanShape } from '../model/plan-shape.js';
@@ -36,6 +36,8 @@ export interface ReportParts {
   readonly terraform: readonly TerraformChange[] | null;
   /** The Terraform commands to show on the timeline. */
   readonly terraformCalls?: readonly TerraformCall[];
+  /** The finalization to show on the timeline. */
+  readonly finalized?: Finalized | undefined;
   readonly nodes: readonly NodeFacts[];
   readonly faults: readonly Fault[];
   readonly traffic: ObservedTraffic | null;
@@ -82,7 +84,7 @@ export function reportOf(parts: ReportParts): RunReport {
     stop: stopOf(entries),
     changed: changedOf(parts),
     plan: planShapeOf(plan),
-    timeline: addTerraformCalls(timelineOf(parts, steps), parts.terraformCalls ?? []),
+    timeline: addClusterSpans(timelineOf(parts, steps), parts.terraformCalls ?? [], parts.finalized),
     gates: gatesOf(plan, steps),
     nodes: rows,
     checks: [...checks, ...(speed ?? [])],
@@ -107,11 +109,6 @@ function timelineOf({ plan, entries, faults, followed }: ReportParts, steps: rea
   };
 }
 
-function isDone(entries: readonly Entry[]): boolean {
-  const last = lastPhase(entries);
-  return last?.kind === 'finished' && last.outcome === 'done';
-}
-
 function changedOf({ plan, releaseBefore, images, terraform }: ReportParts): Changed {
   return {
     cluster: plan.cluster,
@@ -122,11 +119,14 @@ function changedOf({ plan, releaseBefore, images, terraform }: ReportParts): Cha
   };
 }
 
-function windowOf({ entries, followed, traffic, quorum, faults, terraformCalls = [] }: ReportParts): Stretch {
+function windowOf(parts: ReportParts): Stretch {
+  const { entries, followed, traffic, quorum, faults, terraformCalls = [], finalized = null } = parts;
   const instants = [
     ...[...entries, ...(followed?.entries ?? [])].map(({ at }) => at),
     ...faults.map(({ at }) => at),
-    ...[traffic, quorum, ...terraformCalls].flatMap((seen) => (seen === null ? [] : [seen.from, seen.to])),
+    ...[traffic, quorum, finalized, ...terraformCalls].flatMap((seen) =>
+      seen === null ? [] : [seen.from, seen.to],
+    ),
   ];
   if (instants.length === 0) return { from: 0, to: 0 };
   return { from: reduce(instants, Math.min), to: reduce(instants, Math.max) };

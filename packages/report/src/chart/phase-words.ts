@@ -17,5 +17,6 @@ const moves: Readonly<Record<string, string>> = {
 /** The label of a lane segment. */
 export function segmentWord({ phase, step }: Pick<Span, 'phase' | 'step'>): string {
   if (step.startsWith('terraform ')) return 'Terraform';
+  if (step === 'finalize') return step;
   return (phase === 'move' ? moves[step] : undefined) ?? phaseWord(phase);
 }

@@ -58,7 +58,8 @@ export async function findRehearsalStatus(
       : [`The rehearsal ran with another description of ${service.name}.`]),
   ];
   if (because.length > 0) return { kind: 'not-rehearsed', because };
-  const passed = `rehearsal: passed ${record.passed} (${record.scenario}, ${record.cloud} cloud)`;
+  const finalized = record.finalized === undefined ? '' : `, finalized to ${record.finalized}`;
+  const passed = `rehearsal: passed ${record.passed} (${record.scenario}, ${record.cloud} cloud${finalized})`;
   return { kind: 'rehearsed', lines: [passed, ...record.substitutions.map((one) => `  ${one}`)] };
 }
 

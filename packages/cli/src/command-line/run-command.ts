@@ -35,17 +35,8 @@ import { confirmOnTerminal, openPrompt } from '../output/prompt.js';
 /** Runs a command on the clusters of the working folder, and returns the exit code. */
 export async function runOnDefinition(parsed: ParsedCommand, given: MoultInvocation): Promise<number> {
   const { command, options, target: environment } = parsed;
-  const folder = findProjectFolder();
-  const services =
-    folder === process.cwd() ? given.services : withProjectDescriptions(given.services, folder);
-  const invocation = {
-    ...given,
-    options,
-    services,
-    environment: commandEnvironment(given.environment),
-    folder,
-  };
-  const all = await loadClusters(folder, command.scope ?? 'access');
+  const invocation = buildProjectInvocation(given, options);
+  const all = await loadClusters(invocation.folder, command.scope ?? 'access');
   refuseSwappedWords(parsed, given.args, all);
   const selection = { cluster: options['cluster'] as string | undefined, environment };
   const coversAll = ['plan', 'status'].includes(command.name) && !('out' in options || 'json' in options);
@@ -61,6 +52,17 @@ export async function runOnDefinition(parsed: ParsedCommand, given: MoultInvocat
   }
   // With several clusters, the exit code of a failure takes precedence over 2, which means pending changes.
   return codes.find((code) => code !== 0 && code !== 2) ?? Math.max(...codes);
+}
+
+/** Adds the project's folder and its descriptions to a command line. */
+export function buildProjectInvocation(
+  given: MoultInvocation,
+  options: ParsedCommand['options'],
+): DefinedCluster['invocation'] {
+  const folder = findProjectFolder();
+  const services =
+    folder === process.cwd() ? given.services : withProjectDescriptions(given.services, folder);
+  return { ...given, options, services, environment: commandEnvironment(given.environment), folder };
 }
 
 /** Refuses a command line whose environment follows the command's own operands, and prints it in the right order. */
@@ -101,18 +103,23 @@ export function runOnAdoption(parsed: ParsedCommand, given: MoultInvocation): Pr
 async function runCommand(parsed: ParsedCommand, locate: Caller['locate']): Promise<number> {
   const { command, options, operands } = parsed;
   const request = { ...options, ...operands, ...(await readOptionFiles(parsed)) };
-  const caller: Caller = {
+  const caller = buildCaller(locate, options);
+  // The parser has built the request from the command's own declaration.
+  return present(
+    parsed,
+    async (more) => (await execute(command, { ...request, ...more } as never, caller)).result,
+  );
+}
+
+/** The command line as the caller of a command. */
+export function buildCaller(locate: Caller['locate'], options: ParsedCommand['options']): Caller {
+  return {
     locate,
     openFrontend: processFrontend,
     describeResult,
     confirm: (question, { next, signal }) =>
       confirmOnTerminal(question, { yes: options['yes'] === true, next, prompt: openPrompt(signal) }),
   };
-  // The parser has built the request from the command's own declaration.
-  return present(
-    parsed,
-    async (more) => (await execute(command, { ...request, ...more } as never, caller)).result,
-  );
 }
 
 /** Reads the files that options name, and returns their text by option. */

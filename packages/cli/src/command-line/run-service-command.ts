@@ -1,7 +1,9 @@
 import { resolve } from 'node:path';
+import { type InstanceSurvey, tagKeys, tagOf } from '@moult/aws/internal';
 import { describedService, loadDescription } from '@moult/described-service';
 import {
   checkRecorded,
+  checkScriptSyntax,
   type DescriptionFile,
   descriptionJsonSchema,
   explainMember,
@@ -13,11 +15,18 @@ import {
 } from '@moult/described-service/internal';
 import { descriptionAt } from '@moult/described-service/internal/files';
 import { terminalLine } from '@moult/image-builder/internal';
-import { findingLines, adoptedHints, surveyCluster, withAdoptedAccount } from '@moult/operator/internal';
+import {
+  findingLines,
+  adoptedHints,
+  shellWord,
+  surveyCluster,
+  withAdoptedAccount,
+} from '@moult/operator/internal';
 import { reportOutcome } from '@moult/operator/internal/output';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { findNearest } from '@moult/operator/internal/catalogue';
 import type { AdoptOptions } from './adopt-command.js';
+import { findDescribedService, readNodeStatus } from './check-environment.js';
 import type { MoultInvocation } from './cluster-commands.js';
 import { instanceSelection } from './run-adopt-command.js';
 import { say, recordResult, printText, printJson } from '../output/say.js';
@@ -30,7 +39,10 @@ export interface CheckOptions extends Pick<
 > {
   readonly full?: true;
   readonly answers?: string;
+  readonly cluster?: string;
 }
+
+type CheckInvocation = MoultInvocation & { readonly options: CheckOptions };
 
 /** The requested service's name or the path of its file, and the YAML service descriptions to search. */
 interface Wanted {
@@ -41,20 +53,73 @@ interface Wanted {
 /** Without `--full`, a member's response is truncated after this many characters. */
 const shortAnswer = 400;
 
-/** Runs `moult service check`. It changes nothing, and returns 4 if `adopt` would refuse the cluster. */
+/** Runs `moult service check`. It changes nothing, and returns 4 if a member is unhealthy, or if `adopt` would refuse the instances. */
 export async function checkDescription(
-  wanted: Wanted,
-  { options, args, environment }: MoultInvocation & { readonly options: CheckOptions },
+  given: Wanted & { readonly environment?: string | undefined },
+  invocation: CheckInvocation,
 ): Promise<ExitCode> {
-  const isPath = /[\\/]/.test(wanted.name);
-  const loaded = await loadDescription(
-    (isPath ? descriptionAt(resolve(wanted.name)) : undefined) ?? fileOf(wanted),
-  );
+  const { options } = invocation;
+  const { file, environment } = await resolveOperands(given, options);
+  const hasInstances = (options.instances ?? options.names ?? options.tag) !== undefined;
+  if (environment !== undefined && (hasInstances || (options.answers ?? options.user) !== undefined))
+    throw CommandFailed.ofInput(
+      'An environment selects the members, so leave out --answers, --instances, --names, --tag and --user.',
+    );
+  const loaded = await validateDescription(file);
+  if (environment !== undefined) return checkEnvironment(loaded, environment, invocation);
+  if (options.answers !== undefined) return checkAnswers(loaded, options.answers, options);
+  return hasInstances ? checkInstances(loaded, invocation) : 0;
+}
+
+async function validateDescription(file: DescriptionFile): Promise<LoadedDescription> {
+  const loaded = await loadDescription(file);
   const { name, path, digest } = loaded;
+  const { errors, unchecked } = await checkScriptSyntax(loaded, process.env['PATH']);
+  if (errors.length > 0) throw CommandFailed.of('invalid-definition', 1, errors);
+  sayWarnings(unchecked.map((line) => `${line}, so its syntax is not checked.`));
   say(`${path} is valid (digest ${digest.slice(0, 12)}).`);
   recordResult({ service: name, path, digest });
-  if (options.answers !== undefined) return checkAnswers(loaded, options.answers, options);
-  if ((options.instances ?? options.names ?? options.tag) === undefined) return 0;
+  return loaded;
+}
+
+/** A single word that names no description may be an environment. */
+async function resolveOperands(
+  { environment, ...wanted }: Parameters<typeof checkDescription>[0],
+  options: CheckOptions,
+): Promise<{ readonly file: DescriptionFile; readonly environment: string | undefined }> {
+  const { name, files } = wanted;
+  const isPath = /[\\/]/.test(name);
+  const file = (isPath ? descriptionAt(resolve(name)) : undefined) ?? findFile(wanted);
+  if (file !== undefined || environment !== undefined) return { file: file ?? fileOf(wanted), environment };
+  const service = await findDescribedService(files, { environment: name, options });
+  return { file: fileOf({ name: service ?? name, files }), environment: name };
+}
+
+async function checkEnvironment(
+  loaded: LoadedDescription,
+  environment: string,
+  { options, ...invocation }: CheckInvocation,
+): Promise<ExitCode> {
+  const traces = new Map<string, MemberTrace>();
+  const service = describedService(loaded, (trace) => traces.set(trace.node, trace));
+  const { reachedAt: _, ...access } = options;
+  const nodes = await readNodeStatus(service, { environment, options: access }, invocation);
+  if (nodes.length === 0) throw CommandFailed.of('no-cluster', 4, `${environment} has no members to check.`);
+  sayWarnings(printTraces([...traces.values()], options));
+  recordResult({ nodes });
+  const problems = nodes.flatMap(({ node, isHealthy, problems = [] }) =>
+    isHealthy ? [] : `${node} is not healthy: ${problems.map(({ message }) => message).join('; ')}.`,
+  );
+  if (problems.length > 0) throw CommandFailed.of('member-unhealthy', 4, problems);
+  say(`Every member in ${environment} is healthy.`);
+  return 0;
+}
+
+function checkInstances(
+  loaded: LoadedDescription,
+  { options, args, environment }: CheckInvocation,
+): Promise<ExitCode> {
+  const { name } = loaded;
   const meant = instanceSelection(options);
   const traces = new Map<string, MemberTrace>();
   const service = describedService(loaded, (trace) => traces.set(trace.node, trace));
@@ -71,6 +136,7 @@ export async function checkDescription(
       files: 'given',
       rootData: 'to-move',
     });
+    refuseCreated(name, survey.instances);
     // A loss that the operator can accept is left to `adopt`, which has the option for it.
     const findings = survey.findings.map((one) =>
       one.loss === undefined ? one : ({ ...one, kind: 'warning' } as const),
@@ -85,15 +151,22 @@ export async function checkDescription(
   });
 }
 
+/** The members of a created cluster know each other by their service addresses, which a survey of instances does not find. */
+function refuseCreated(service: string, instances: readonly InstanceSurvey[]): void {
+  const created = instances.find(({ tags }) => tagOf(tags, tagKeys.cluster) !== undefined);
+  if (created === undefined) return;
+  const words = [service, tagOf(created.tags, tagKeys.environment) ?? 'ENVIRONMENT'].map(shellWord);
+  const because = `Moult created ${created.id}, so check its cluster by its environment.`;
+  throw CommandFailed.of('created-by-moult', 4, because, `npx moult service check ${words.join(' ')}`);
+}
+
 async function checkAnswers(
   loaded: LoadedDescription,
   path: string,
   options: CheckOptions,
 ): Promise<ExitCode> {
   const { traces, problems, hasUnsafeSetting } = await checkRecorded(loaded, await loadAnswers(path));
-  const warnings = printTraces(traces, options);
-  for (const warning of warnings) say(terminalLine(`! ${warning}`));
-  if (warnings.length > 0) recordResult({ warnings });
+  sayWarnings(printTraces(traces, options));
   if (problems.length > 0)
     throw CommandFailed.of(
       'member-unhealthy',
@@ -103,6 +176,11 @@ async function checkAnswers(
   if (hasUnsafeSetting) throw CommandFailed.of('unsafe-setting', 4, 'A member does not meet a requirement.');
   say('The recorded cluster is healthy.');
   return 0;
+}
+
+function sayWarnings(warnings: readonly string[]): void {
+  for (const warning of warnings) say(`! ${warning}`);
+  if (warnings.length > 0) recordResult({ warnings });
 }
 
 /** Prints each member's answers and state, and returns the warnings about the description. */
@@ -124,15 +202,22 @@ export function printSchema(): void {
   printJson(descriptionJsonSchema());
 }
 
+function toServiceName(word: string): string {
+  return word.toLowerCase().replace(/^\.\/|\.moult\.ya?ml$/g, '');
+}
+
+function findFile({ name, files }: Wanted): DescriptionFile | undefined {
+  return files.find((one) => one.name === toServiceName(name));
+}
+
 function fileOf(
   { name, files }: Wanted,
   hint = 'To add one, create NAME.moult.yaml in the working folder.',
 ): DescriptionFile {
-  const service = name.toLowerCase().replace(/^\.\/|\.moult\.ya?ml$/g, '');
-  const file = files.find((one) => one.name === service);
+  const file = findFile({ name, files });
   if (file !== undefined) return file;
   const known = files.map((one) => one.name);
-  const nearest = findNearest(service, known);
+  const nearest = findNearest(toServiceName(name), known);
   const remedy = nearest === undefined ? hint : `Did you mean ${nearest}?`;
   throw CommandFailed.ofInput(
     `There is no description of ${name}. Available: ${known.join(', ')}. ${remedy}`,

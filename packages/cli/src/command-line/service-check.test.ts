@@ -1,3 +1,4 @@
+// @module-tag programs
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -42,4 +43,22 @@ test.each([
   const path = join(folder, 'answers.yaml');
   await writeFile(path, answers);
   expect(await check('--answers', path)).toMatchObject({ exitCode });
+});
+
+test('a script with a syntax error is refused by its key', async () => {
+  await writeFile(
+    join(folder, 'ledger.moult.yaml'),
+    `${description}programs: { cli: { script: if then exec x } }`,
+  );
+  expect(await check()).toMatchObject({
+    exitCode: 1,
+    message: expect.stringContaining('ledger.moult.yaml: programs.cli.script: line 1: ') as unknown,
+  });
+});
+
+test('an environment is not combined with instances', async () => {
+  expect(await check('dev', '--tag', 'Role=orders')).toMatchObject({
+    exitCode: 1,
+    reasons: ['invalid-input'],
+  });
 });

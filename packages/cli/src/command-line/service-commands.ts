@@ -1,5 +1,5 @@
 import { shippedDescriptions } from '@moult/described-service/internal/files';
-import { withConfigFlags } from '@moult/operator/internal/flags';
+import { findProjectFolder, withConfigFlags } from '@moult/operator/internal/flags';
 import { type Command, Option } from 'commander';
 import { listDescriptions } from './services.js';
 import { machineOptions } from './adopt-command.js';
@@ -18,14 +18,17 @@ export function addServiceCommands(
   const service = program
     .command('service')
     .description('work with services that are described in a file NAME.moult.yaml')
-    .addHelpText('after', exampleText('moult', 'service', 'check NAME --tag Role=orders'));
+    .addHelpText('after', exampleText('moult', 'service', 'check NAME dev'));
   // The commands' implementation is loaded on demand, to keep `--help` fast.
   const work = (): Promise<typeof import('./run-service-command.js')> => import('./run-service-command.js');
   const check = service
-    .command('check <service>')
+    .command('check')
     .description(
-      'validate a description; with instances or recorded answers, also show how it judges each member',
+      'validate a description and its scripts; with an environment, instances or recorded answers, also show how it judges each member',
     )
+    .argument('<service>', 'a name or the path of a description; may be left out before an environment')
+    .argument('[environment]', 'an environment of moult.config.ts, which is judged as by status')
+    .option('--cluster <name>', 'the cluster, if the file defines several')
     .addOption(
       new Option(
         '--answers <file>',
@@ -34,15 +37,15 @@ export function addServiceCommands(
     )
     .option('--full', 'do not truncate long responses')
     .addOption(resultOption)
-    .addHelpText('after', exampleText('moult service', 'check', 'NAME --tag Role=orders'));
+    .addHelpText('after', exampleText('moult service', 'check', 'NAME dev'));
   for (const option of machineOptions) check.addOption(option);
-  withConfigFlags(check, adoptedSettings).action(async (name: string, options: CheckOptions) => {
-    ended(
-      await (
-        await work()
-      ).checkDescription({ name, files: listDescriptions(process.cwd()) }, { ...invocation, options }),
-    );
-  });
+  withConfigFlags(check, adoptedSettings).action(
+    async (name: string, environment: string | undefined, options: CheckOptions) => {
+      const files = listDescriptions(findProjectFolder(), process.cwd());
+      const { checkDescription } = await work();
+      ended(await checkDescription({ name, environment, files }, { ...invocation, options }));
+    },
+  );
   service
     .command('init <service>')
     .description('write a commented skeleton of a description')

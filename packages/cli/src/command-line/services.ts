@@ -10,9 +10,9 @@ import type { ServiceImages } from '@moult/image-builder';
 import type { ServiceDefinition } from '@moult/service';
 import { builtInServices } from '../built-in.js';
 
-/** Lists the service description files in a folder, plus the built-in ones that they do not override. */
-export function listDescriptions(folder: string): readonly DescriptionFile[] {
-  const all = [...shippedDescriptions(), ...descriptionsIn(folder)];
+/** Lists the built-in descriptions, and those in some folders. A later one replaces an earlier one of the same name. */
+export function listDescriptions(...folders: readonly string[]): readonly DescriptionFile[] {
+  const all = [...shippedDescriptions(), ...folders.flatMap((folder) => descriptionsIn(folder))];
   return [...new Map(all.map((file) => [file.name, file])).values()];
 }
 

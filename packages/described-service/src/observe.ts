@@ -6,6 +6,7 @@ import { succeeds } from './files.js';
 import type { Description } from './format/description.js';
 import type { LoadedDescription } from './format/load.js';
 import { combineData } from './members/data-health.js';
+import { findMissingPath, nameFile, warnOfMissingPath } from './members/find-mistake.js';
 import { type QueryContext, queryMembers, statusOnly, type Unknown } from './members/query.js';
 import type { MemberState } from './members/state.js';
 import { cautionsOf, nameLevelFact, nameUpgradeFact } from './rules.js';
@@ -27,17 +28,21 @@ export async function observeService(
   const answered = states.filter((state) => state.kind === 'answered');
   const data = combineData(answered.flatMap((state) => state.data ?? []));
   const work = answered.flatMap((state) => state.work ?? []);
+  const file = basename(loaded.path);
+  const missingPath = await findMissingPath(context, file, states, focus);
   return {
     members: states.map(({ node, ...state }) => ({
       node,
       at,
-      answer: state.kind === 'silent' ? state : toAnswer(state, context),
+      answer: state.kind === 'silent' ? nameFile(state, file) : toAnswer(state, context),
     })),
     guard: { kind: 'not-needed' },
     ...(data && { data }),
     ...(work.length > 0 && { work }),
+    ...(missingPath && { missingPath }),
     cautions: [
       ...cautionsOf(loaded),
+      ...(focus === undefined ? warnOfMissingPath(states, missingPath) : []),
       ...(focus === undefined ? listWarnings(answered, connection.nodes) : []),
     ],
     unsafe: [

@@ -25,6 +25,7 @@ export function rulesOf({ name, path, description, digest }: LoadedDescription):
   };
   return {
     traits: { name, descriptionDigest: digest, ...traitsOf(description) },
+    sources: listSources(basename(path), description),
     versionPath: (from, to, _, facts) => {
       const listed = ruling('upgrades', from, to);
       return listed.kind === 'refused'
@@ -56,6 +57,16 @@ function traitsOf(description: Description): Omit<ServiceTraits, 'name'> {
     ...(restartTime !== undefined && { restartMs: goDurationMs(restartTime) ?? 0 }),
     ...(timeout !== undefined && { queryMs: queryMsOf(description) }),
   };
+}
+
+/** A server that rejects what `create.configure` has written fails in `create.start`, so both are named. */
+function listSources(file: string, description: Description): NonNullable<ServiceRules['sources']> {
+  const { create } = description;
+  const calls = changePoints.flatMap(([key]) =>
+    Object.keys(description[key] ?? {}).map((name) => [name, `${file}: ${key}.${name}`] as const),
+  );
+  const scripts = create?.configure === undefined ? 'create.start' : 'create.configure and create.start';
+  return { ...(create && { start: `${file}: ${scripts}` }), calls: Object.fromEntries(calls) };
 }
 
 function listCalls(description: Description): readonly ServiceCall[] {

@@ -61,7 +61,7 @@ export { describeDeadlines, printedPlan } from './messages/plan-lines.js';
 export { shellWord } from './messages/shell-word.js';
 export { withAppliedChanges } from './rollout/report/applied-changes.js';
 export { machineDescription } from './rollout/report/environment.js';
-export { readKnownSecrets } from './rollout/diagnosis/member-inspector.js';
+export { findSuspect, quoteLog, readServiceLogs, type ServiceLogs } from './rollout/diagnosis/service-log.js';
 export { clusterValues, emptyObservation } from './rollout/members.js';
 export type { ClusterDefinition } from './account/settings/define-cluster.js';
 export { checkDefinition, loadClusters, selectCluster, selectClusters } from './definition/load.js';

@@ -22,6 +22,16 @@ export function selectPath(root: unknown, path: string): readonly unknown[] {
   return values.filter((value) => value !== undefined);
 }
 
+/** Whether a path reaches a list or an object of which it takes no element. */
+export function endsInEmptyList(root: unknown, path: string): boolean {
+  return [...path.matchAll(new RegExp(step, 'g'))].some(
+    ({ 0: text, 1: name, index }) =>
+      name === undefined &&
+      selectPath(root, path.slice(0, index)).length > 0 &&
+      selectPath(root, path.slice(0, index + text.length)).length === 0,
+  );
+}
+
 function fieldOf(value: unknown, name: string): unknown {
   const isPresent = typeof value === 'object' && value !== null && Object.hasOwn(value, name);
   return isPresent ? (value as Record<string, unknown>)[name] : undefined;

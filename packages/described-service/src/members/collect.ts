@@ -1,6 +1,6 @@
-import { MemberUnreadable } from '@moult/member-probe';
 import { type Call, type Description, isPlain, type Queries } from '../format/description.js';
 import { type Answers, testCondition } from '../format/expression.js';
+import { UnfitAnswer } from './conclude.js';
 import type { CallInput, DescribedMember } from './member.js';
 import { buildUnitCall, parseUnitState, unitCallName, type UnitState } from './unit-state.js';
 
@@ -72,10 +72,7 @@ export function applies({ when }: Call, respondent: Respondent): boolean {
   const answers = toAnswers(respondent);
   const result = when === undefined || testCondition(answers, when);
   if (typeof result === 'boolean') return result;
-  throw new MemberUnreadable(
-    { member: respondent.member.node, question: 'when' },
-    respondent.member.redact(result),
-  );
+  throw new UnfitAnswer(respondent.member.redact(`when: ${String(when)} has no value: ${result}`));
 }
 
 /** Whether a call may go to a member, which is queried if the call has `when`. Rejects if that is unknown. */

@@ -84,7 +84,7 @@ function findRole({ roles }: Description, answers: Answers): Pick<Reported, 'rol
   for (const [rank, [name, condition]] of Object.entries(roles).entries()) {
     const result = testCondition(answers, condition);
     if (result === true) return { role: { name, rank } };
-    if (result !== false) throw new Error(`roles.${name}: ${result}`);
+    if (result !== false) throw new UnfitAnswer(`roles.${name}: ${result}`);
   }
   throw new Error('roles: no condition holds');
 }

@@ -18,14 +18,15 @@ import {
   toAnswers,
   sendForReply,
 } from './collect.js';
-import { addVersion, UnfitAnswer } from './conclude.js';
+import { addVersion } from './conclude.js';
 import { awaitRespondents } from './await-respondents.js';
 import { checkDirectories } from './directories.js';
 import { type CallInput, callText, DescribedMember } from './member.js';
-import { findNoQuorum, needsMajority } from './no-quorum.js';
+import { listMissingPaths } from './missing-paths.js';
+import { needsMajority } from './no-quorum.js';
 import { measureProgress } from './progress.js';
 import { judgeSection } from './sections.js';
-import { deriveState, type MemberState } from './state.js';
+import { deriveState, explainFailure, type MemberState } from './state.js';
 
 /** One query of a member, for `moult service check`. It contains no secret. */
 export interface MemberTrace {
@@ -244,19 +245,9 @@ async function conclude(
     state = { ...derived, unmet: [...derived.unmet, ...misplaced], marker: readMarker(description, marker) };
     for (const [section, own] of bySection)
       state = { ...state, ...judgeSection(description, section, { member, replies: [...replies, ...own] }) };
+    state = { ...state, missingPaths: listMissingPaths(description, collected, state) };
   } catch (error) {
-    const problems = findNoQuorum(description, replies);
-    // A call fails in arbitrary ways if the server exits meanwhile.
-    const because = collected.restarts ?? member.redact(reasonOf(error));
-    const isUnfit =
-      error instanceof UnfitAnswer && collected.restarts === undefined && collected.isStarting !== true;
-    state = {
-      ...silenceOf(error),
-      because,
-      node,
-      ...(problems.length > 0 && { problems }),
-      ...(isUnfit && { isUnfit }),
-    };
+    state = { ...explainFailure(description, collected, error), node };
   }
   trace?.({
     node,

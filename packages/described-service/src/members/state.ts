@@ -1,7 +1,9 @@
+import { reasonOf, silenceOf } from '@moult/member-probe/internal';
 import {
   type DataHealth,
   type Downtime,
   type MemberProblem,
+  type MemberSilence,
   type MemberWork,
   quorumOf,
 } from '@moult/rolling-upgrade/internal';
@@ -13,10 +15,12 @@ import {
   extractReported,
   failedConditions,
   type Reported,
+  UnfitAnswer,
   type Unmet,
   unmetRequirements,
 } from './conclude.js';
 import type { CallInput } from './member.js';
+import type { MissingPaths } from './missing-paths.js';
 import { findNoQuorum } from './no-quorum.js';
 
 /**
@@ -53,6 +57,8 @@ export interface MemberState extends Omit<Reported, 'leader'> {
   readonly work?: readonly MemberWork[];
   /** The value of the marker in its own data. */
   readonly marker?: string | undefined;
+  /** Omitted if only its status was queried. */
+  readonly missingPaths?: MissingPaths;
 }
 
 interface StateContext {
@@ -101,6 +107,29 @@ export async function deriveState(
   const symptoms = listProblems(state, member.redact(reported.leader), connection.nodes.length);
   const noQuorum = symptoms.length === 0 ? [] : findNoQuorum(description, respondent.replies);
   return { ...state, problems: [...listUnitProblems(respondent), ...noQuorum, ...symptoms] };
+}
+
+/**
+ * Explains why a member's state could not be derived. Safety rule: its description is not blamed while the member is restarted, is starting,
+ * or awaits its `initialize`. Pure.
+ */
+export function explainFailure(
+  description: Description,
+  respondent: Respondent,
+  error: unknown,
+): MemberSilence {
+  const { member, replies, restarts, isStarting, unfinished } = respondent;
+  const problems = findNoQuorum(description, replies);
+  const lacksValue = error instanceof UnfitAnswer;
+  const isUnfit = lacksValue && (restarts ?? isStarting ?? unfinished) === undefined;
+  const reasons = [(lacksValue ? unfinished : undefined) ?? [], member.redact(reasonOf(error))].flat();
+  return {
+    ...silenceOf(error),
+    // A call fails in arbitrary ways if the server exits meanwhile.
+    because: restarts ?? reasons.join('; '),
+    ...(problems.length > 0 && { problems }),
+    ...(isUnfit && { isUnfit }),
+  };
 }
 
 /** Safety rule: a member is not healthy before its first start is complete, or between two crashes. */

@@ -2,6 +2,7 @@ import type { RunRecord } from '@moult/aws/internal';
 import type { Ports } from '@moult/rolling-upgrade';
 import type {
   Clock,
+  Halt,
   Intent,
   Observation,
   Plan,
@@ -243,6 +244,8 @@ export interface Deployment {
   finish(plan: Plan, last: ObservedRun): Promise<void>;
   /** Returns the advice that an observation calls for. */
   adviseOnNodes(seen: Observation): Promise<NodeAdvice>;
+  /** Returns the lines of a node's log that explain a halt. Omit if the halt itself quotes all that is known. */
+  quoteLog?(halt: Halt): Promise<readonly string[]>;
   readonly report: ReportSource;
   readonly roleNames?: RoleNames;
 }

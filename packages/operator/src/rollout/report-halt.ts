@@ -27,10 +27,11 @@ export async function explainHalt(
   }: { readonly run: string; readonly plan: Plan; readonly end: RunEnd & { kind: 'halted' } },
 ): Promise<{ readonly stop: CommandStopped; readonly advice: Outcome | null }> {
   const { hints, roleNames: roles } = runner;
-  // The journal and the observation only improve the advice, so the halt is described even if they cannot be read.
-  const [entries, found] = await Promise.all([
+  // The journal, the observation and the log only improve the advice, so the halt is described even if they cannot be read.
+  const [entries, found, log = []] = await Promise.all([
     readEntries(records, run).catch(() => []),
     observeCauses(deployment).catch(() => null),
+    deployment.quoteLog?.(end.halt).catch(() => []),
   ]);
   const progress = { ...replay(nothingYet, entries), plan, phase: end };
   const own = explainRunEnd(end, hints, hints.other('status'), { entries, roles });
@@ -38,7 +39,11 @@ export async function explainHalt(
   const outcome = {
     ...own,
     ...advice,
-    lines: [...omitRepeatedCauses([...own.lines, ...(found?.causes ?? [])]), ...(advice?.lines ?? [])],
+    lines: [
+      ...omitRepeatedCauses([...own.lines, ...(found?.causes ?? [])]),
+      ...log,
+      ...(advice?.lines ?? []),
+    ],
   };
   return { stop: new CommandStopped('needs-operator', outcome), advice };
 }

@@ -180,6 +180,7 @@ export class FailingAccount extends BackupAccount {
       isNearlyFull: false,
       stalledSeconds: 0,
       wasReady: false,
+      restarts: 2,
     };
   }
 

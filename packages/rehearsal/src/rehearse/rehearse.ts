@@ -24,7 +24,7 @@ import type { RehearsalResult } from '../report/result.js';
 import { openEnvironment } from './open-environment.js';
 import { runBesideBuild, startImages } from './pending-images.js';
 import { runScenario } from './run-scenario.js';
-import { readServiceLogs, saveServiceLogs } from './service-logs.js';
+import { readClusterLogs, saveServiceLogs } from './service-logs.js';
 import { writeReport } from './write-report.js';
 
 /** The inputs of a rehearsal. */
@@ -44,7 +44,7 @@ export interface RehearsalActions {
   readonly bothImages: typeof provideBothImages;
   readonly openThrowaway: typeof openThrowaway;
   readonly runScenario: typeof runScenario;
-  readonly readServiceLogs: typeof readServiceLogs;
+  readonly readServiceLogs: typeof readClusterLogs;
   readonly leftInState: typeof listStateLeftovers;
   readonly leftOnHost: typeof listHostLeftovers;
 }
@@ -54,7 +54,7 @@ const onThisHost: RehearsalActions = {
   bothImages: provideBothImages,
   openThrowaway,
   runScenario,
-  readServiceLogs,
+  readServiceLogs: readClusterLogs,
   leftInState: listStateLeftovers,
   leftOnHost: listHostLeftovers,
 };
@@ -129,9 +129,8 @@ export async function rehearse(
     if (interrupts.readStopRequest() === 'none') ending = { kind: 'failed', error };
   } finally {
     // Tear down.
-    const isFailed = hasFailed(parts, ending, buildFailed);
-    const isKept = isFailed && request.keepOnFailure;
-    if (isFailed) await saveJournals(parts, { environment, watch, actions });
+    const isKept = request.keepOnFailure && hasFailed(parts, ending, buildFailed);
+    await saveJournals(parts, { environment, watch, ending, actions });
     if (place !== null && environment !== null)
       left = mergeLeftovers([
         // Local copies of real data are deleted first, because removing the environment takes minutes in which this process may be killed.
@@ -151,15 +150,18 @@ async function saveJournals(
   {
     environment,
     watch,
+    ending,
     actions,
   }: {
     readonly environment: OpenThrowaway | null;
     readonly watch: RunWatch;
+    readonly ending: Ending;
     readonly actions: RehearsalActions;
   },
 ): Promise<void> {
   if (environment === null || parts.service.copy !== undefined) return;
-  await saveServiceLogs(parts, actions.readServiceLogs(environment.session), watch.halt);
+  const read = () => actions.readServiceLogs(environment.session);
+  await saveServiceLogs(parts, read, { halt: watch.halt, hasPassed: hasPassed(ending) });
 }
 
 /** Deletes the local snapshots of a rehearsal on real data. Safety rule: no real data stays on this machine, however the rehearsal ends. */
@@ -182,8 +184,11 @@ function showPlace({ show, request }: RehearsalParts, { local, account }: Rehear
 
 /** An interrupted rehearsal has not failed, and the cluster shows nothing about a failed image build. Neither is inspected. */
 function hasFailed({ interrupts }: RehearsalParts, ending: Ending, buildFailed?: AbortSignal): boolean {
-  const hasPassed = ending.kind === 'judged' && ending.verdict.kind === 'passed';
-  return !hasPassed && interrupts.readStopRequest() === 'none' && buildFailed?.aborted !== true;
+  return !hasPassed(ending) && interrupts.readStopRequest() === 'none' && buildFailed?.aborted !== true;
+}
+
+function hasPassed(ending: Ending): boolean {
+  return ending.kind === 'judged' && ending.verdict.kind === 'passed';
 }
 
 /** Keeps a failed rehearsal's environment. A local cloud lives only as long as this process, so this waits for Ctrl-C. */

@@ -61,9 +61,29 @@ test('unreadable journals do not prevent the cleanup', async () => {
   expect(fakes.did).toEqual(['remove', 'stop the cloud']);
 });
 
-test('a rehearsal that passes saves no journals', async () => {
+test('a rehearsal that passes saves the journals too', async () => {
   await new Fakes(folder).rehearse({ readServiceLogs });
-  expect(await readdir(folder)).not.toContain('journals');
+  expect(await readdir(join(folder, 'journals'))).toHaveLength(2);
+});
+
+test('an interrupted rehearsal saves the journals before the cleanup', async () => {
+  const fakes = new Fakes(folder);
+  const runScenario = () => {
+    fakes.stop.abort();
+    return Promise.reject(new Error('interrupted'));
+  };
+  expect(await fakes.rehearse({ runScenario, readServiceLogs })).toMatchObject({ kind: 'stopped' });
+  expect(await readdir(join(folder, 'journals'))).toHaveLength(2);
+  expect(fakes.lines.join('\n')).toMatch(/journals of the nodes are in [^]*── destroy/);
+});
+
+test('a second interrupt ends the wait for the journals', async () => {
+  const fakes = new Fakes(folder);
+  const second = new AbortController();
+  Object.assign(fakes.interrupts, { second: second.signal });
+  const hang = () => new Promise<never>(() => setImmediate(() => second.abort()));
+  await fakes.rehearse({ runScenario: haltedCreation, readServiceLogs: hang });
+  expect(fakes.did).toEqual(['remove', 'stop the cloud']);
 });
 
 test('a process that ends with the quoted line is also quoted from its start', async () => {

@@ -1,13 +1,16 @@
 import { hasPassed, subjectOf } from '../journal/progress.js';
 import type { Verdict } from '../journal/verdict.js';
-import { findFailure, findServiceFailure, listUnfitMembers, type MemberFailure } from '../model/failures.js';
+import { findFailure, findServiceFailure, type MemberFailure } from '../model/failures.js';
 import type { GateName } from '../model/gate-name.js';
 import { answerOf, isHealthyVoter } from '../model/health.js';
+import { byNode } from '../model/index-of.js';
+import type { MemberProblem } from '../model/problem.js';
 import { quorumOf } from '../model/quorum.js';
 import type { StepName, Subject } from '../model/step-name.js';
 import { isUnlisted } from '../plan/situation.js';
 import { hasLeader, isDescribed } from '../plan/traits.js';
 import { findOpenConversion, halfConverted } from './data-site.js';
+import { findSilencedMember, listUnfitMembers } from './description-mistakes.js';
 import { afterResumeMs } from './gates/service-crash.js';
 import { isListed } from './membership.js';
 import { excused, expectedMembers, moveOf, replacementOf, type Situation, unfinished } from './site.js';
@@ -26,13 +29,13 @@ export function listFailedMembers(situation: Situation): readonly MemberFailure[
   // A data conversion stops members, and replaces lost instances by itself.
   if (halfConverted(situation) !== null) return [];
   const { plan, progress, observation } = situation;
-  const unfit = listUnfitMembers(observation, expectedMembers(situation));
+  const unfit = listUnfitMembers(situation);
   if (unfit.length > 0) return unfit;
   // A member that an operator has just repaired may still report its old problem.
   const isJustCured = observation.at - (progress.curedAt ?? -Infinity) < afterResumeMs;
   const failures = expectedMembers(situation).flatMap((node) => {
     if (isHealthyVoter(observation, node, plan.settings.freshMs)) return [];
-    const failure = findNodeFailure(situation, node);
+    const failure = findNodeFailure(situation, node) ?? findSilencedMember(situation, node);
     if (failure === null || isCuredByRun(situation, failure)) return [];
     if (awaitsStart(situation, node) && !isMachineLost(situation, failure)) return [];
     return isJustCured && !failure.kind.startsWith('instance-') ? [] : failure;
@@ -67,7 +70,10 @@ function isCuredByRun({ plan, progress, observation }: Situation, { node, kind }
   return kind === 'stale-data' && stage === 'out' && isCopying;
 }
 
-/** Members that start together may restart until their peers exist, so a crash counts only once every peer answers or has failed too. */
+/**
+ * Safety rule: members that start together may restart until their peers exist. So a crash counts at once only if every peer answers or has
+ * failed too. Beside a silent peer, only the exits count that follow the start of all peers.
+ */
 function omitEarlyCrashes(
   situation: Situation,
   failures: readonly MemberFailure[],
@@ -80,7 +86,25 @@ function omitEarlyCrashes(
       answerOf(observation, name, plan.settings.freshMs) !== null ||
       failures.some(({ node }) => node === name),
   );
-  return isSettled ? failures : failures.filter(({ kind }) => kind !== 'crashing' && kind !== 'stopped');
+  if (isSettled) return failures;
+  const arePeersStarted = expectedMembers(situation).every(
+    (node) => exempt.has(node) || hasFinishedStart(situation, node),
+  );
+  return failures.flatMap((failure) => {
+    if (failure.kind !== 'crashing' && failure.kind !== 'stopped') return failure;
+    const exits = listOwnProblems(situation, failure.node).find((one) => 'restarts' in one)?.restarts;
+    return arePeersStarted && exits !== undefined ? { ...failure, exits } : [];
+  });
+}
+
+/** Whether the run has started a member, which does not say that it is still starting. */
+function hasFinishedStart(situation: Situation, node: string): boolean {
+  const isStarting = listOwnProblems(situation, node).some(({ kind }) => kind === 'catching-up');
+  return !awaitsStart(situation, node) && !isStarting;
+}
+
+function listOwnProblems({ observation }: Situation, node: string): readonly MemberProblem[] {
+  return byNode(observation.service.members).get(node)?.answer.problems ?? [];
 }
 
 /** The gates that hold only once the members are healthy. */
@@ -127,8 +151,12 @@ export interface Waiting {
  * continue, and the node is not left down.
  */
 export function findBlockingFailures(situation: Situation, waiting: Waiting): readonly MemberFailure[] {
-  const { failures = [] } = situation;
-  if (failures.length === 0) return [];
+  const { failures: all = [] } = situation;
+  const ofGate = all.filter(
+    ({ node, blocksOnly }) => node === waiting.subject && waiting.open.some(({ on }) => on === blocksOnly),
+  );
+  const failures = all.filter(({ blocksOnly }) => blocksOnly === undefined);
+  if (ofGate.length > 0 || failures.length === 0) return ofGate;
   const needsQuorum = quorumSteps.has(waiting.step) || waiting.open.some(({ on }) => on === 'member-changed');
   if (needsQuorum && !hasQuorumLeft(situation, failures, waiting.step)) return failures;
   // The gates of a removal apply only to a voter, and a quorum has yet to say whether the node is one.

@@ -33,6 +33,8 @@ export function haltFor(situation: Situation, stuck: Stuck): Halt {
   return { ...stuck, evidence, safe: whatIsSafe(situation, stuck.subject), next };
 }
 
+const toCorrect = '; then correct the description, and start a new run';
+
 /** The halt of a step that waits for failed members. Null if it waits for none. */
 export function haltForFailures(situation: Situation, waiting: Waiting): Halt | null {
   const failures = findBlockingFailures(situation, waiting);
@@ -41,6 +43,13 @@ export function haltForFailures(situation: Situation, waiting: Waiting): Halt | 
   const because = describeFailures(failures);
   const causes = failures.map((one) => no('member-health', one.because, { problem: one.kind }));
   const halt = haltFor(situation, { subject, step, because, evidence: [...causes, ...waiting.open] });
+  // A run stops no member once its description has changed, and no member needs a repair.
+  if (failures.every(({ kind }) => kind === 'unfit-answer' || kind === 'silenced')) {
+    const next = halt.next.map((one) =>
+      one.command === 'abort' ? { ...one, when: one.when + toCorrect } : one,
+    );
+    return { ...halt, next };
+  }
   const others = failures.flatMap(({ node }) => (node === subject ? [] : node)).join(', ');
   if (others === '') return halt;
   const when = `to end the run here, so that ${others} can be repaired${guardAfterAbort(situation, step)}`;

@@ -13,3 +13,9 @@ export function findSilencingCall({ plan, progress, observation, subject }: Node
   if (sent === undefined || sent.kind === 'started' || sent.effect?.kind !== 'service-call') return undefined;
   return answerOf(observation, subject, plan.settings.freshMs) === null ? sent.effect.name : undefined;
 }
+
+/** Says that a member has stopped answering after a call, and where that call is defined. A clause without its subject. Pure. */
+export function describeSilencing({ rules }: NodeSite, call: string): string {
+  const source = rules?.sources?.calls[call];
+  return `stopped answering after the call "${call}"${source === undefined ? '' : ` (${source})`}`;
+}

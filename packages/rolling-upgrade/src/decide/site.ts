@@ -25,7 +25,7 @@ export interface Situation {
    * The service's downgrade rules. If omitted, a node is never rolled back to its old root volume after another version has written to its
    * data.
    */
-  readonly rules?: Pick<ServiceRules, 'wayBack'> | undefined;
+  readonly rules?: Pick<ServiceRules, 'sources' | 'wayBack'> | undefined;
   /** When the download of the service's snapshot last made progress. */
   readonly downloadedAt?: number | undefined;
   /** When the members' work last advanced, and its progress for the operator. */

@@ -1,14 +1,21 @@
+import type { GateName } from './gate-name.js';
 import { byInstance, byNode, groupByNode } from './index-of.js';
-import { describeProblems, listProblems } from './list-problems.js';
+import { describeProblems } from './list-problems.js';
 import type { Observation } from './observation.js';
 import type { MemberProblem, ProblemKind } from './problem.js';
 
 /** Positive evidence that a member does not recover by itself. A timeout or a missing listing is never such evidence. */
 export interface MemberFailure {
   readonly node: string;
-  readonly kind: ProblemKind | 'instance-stopped' | 'instance-terminated';
+  readonly kind: ProblemKind | 'instance-stopped' | 'instance-terminated' | 'silenced';
   /** A clause that names the node. */
   readonly because: string;
+  /** How long (ms) it must be observed. Default: {@link confirmFailureMs}. */
+  readonly confirmMs?: number;
+  /** Present if only further exits confirm it: how often the service has exited so far. */
+  readonly exits?: number;
+  /** Present if the only wait that it ends is that of its own node for this gate. */
+  readonly blocksOnly?: GateName;
 }
 
 /** The problems that waiting does not cure. A full volume is not among them, because it can be enlarged during a run. */
@@ -51,22 +58,6 @@ function findLastingProblem(node: string, problems: readonly MemberProblem[]): M
     : { node, kind: first.kind, because: `${node}: ${describeProblems(lasting)}` };
 }
 
-/**
- * The failures of members whose answers all lack the same value, which shows that the description is wrong. Safety rule: a single member may
- * lack a value only because it is still starting. Pure.
- */
-export function listUnfitMembers(
-  { service }: Pick<Observation, 'service'>,
-  nodes: readonly string[],
-): readonly MemberFailure[] {
-  const unfit = service.members.flatMap((member) => {
-    const [problem] = nodes.includes(member.node) ? listProblems(member) : [];
-    return problem?.kind === 'unfit-answer' ? [{ node: member.node, ...problem }] : [];
-  });
-  if (unfit.length < nodes.length || new Set(unfit.map(({ message }) => message)).size > 1) return [];
-  return unfit.map(({ node, kind, message }) => ({ node, kind, because: `${node}: ${message}` }));
-}
-
 /** The failure that a node's instance reports of its service, for clusters whose units are not inspected. Pure. */
 export function findServiceFailure({ cloud, guests }: Observation, node: string): MemberFailure | null {
   const [instance] = groupByNode(cloud.instances).get(node) ?? [];
@@ -87,23 +78,40 @@ export function listFailures(seen: Pick<Observation, 'cloud' | 'service'>): read
 /** How long (ms) a failure must be observed before it ends a wait. That outlasts a restart by hand, and no inspection is reused for longer. */
 export const confirmFailureMs = 20_000;
 
-/** How long (ms) a value must be missing from every answer before that ends a wait. The members of a new cluster may lack it until they have found each other. */
-const confirmUnfitMs = 60_000;
+/** How many exits show that a member is not merely waiting for peers that have just been started. */
+const confirmingExits = 3;
+
+/** The first observation of a failure. */
+interface Onset {
+  readonly at: number;
+  readonly confirmMs: number;
+  readonly exits: number | undefined;
+}
 
 /** Confirms failures over consecutive observations. A terminated instance needs no confirmation, because it cannot return. */
 export class FailureWatch {
-  #since: ReadonlyMap<string, number> = new Map<string, number>();
+  #onsets: ReadonlyMap<string, Onset> = new Map<string, Onset>();
 
   /** Takes the failures of the observation at `at`, and returns those that are confirmed. */
   confirm(at: number, failures: readonly MemberFailure[]): readonly MemberFailure[] {
-    const since = new Map(failures.map(({ node }) => [node, this.#since.get(node) ?? at]));
-    this.#since = since;
-    return failures.filter(
-      ({ node, kind }) =>
-        kind === 'instance-terminated' ||
-        at - (since.get(node) ?? at) >= (kind === 'unfit-answer' ? confirmUnfitMs : confirmFailureMs),
-    );
+    const seen = failures.map((failure) => ({ failure, onset: this.#findOnset(at, failure) }));
+    this.#onsets = new Map(seen.map(({ failure, onset }) => [failure.node, onset]));
+    return seen.flatMap(({ failure, onset }) => (isConfirmed(at, failure, onset) ? failure : []));
   }
+
+  /** A failure that needs another time to be confirmed starts over. */
+  #findOnset(at: number, { node, confirmMs = confirmFailureMs, exits }: MemberFailure): Onset {
+    const known = this.#onsets.get(node);
+    return known?.confirmMs === confirmMs
+      ? { ...known, exits: known.exits ?? exits }
+      : { at, confirmMs, exits };
+  }
+}
+
+function isConfirmed(at: number, { kind, exits }: MemberFailure, onset: Onset): boolean {
+  if (kind === 'instance-terminated') return true;
+  const hasExitedEnough = exits === undefined || exits - (onset.exits ?? exits) >= confirmingExits;
+  return hasExitedEnough && at - onset.at >= onset.confirmMs;
 }
 
 /** Joins the causes of some failures. Pure. */

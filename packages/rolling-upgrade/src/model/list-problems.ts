@@ -22,12 +22,16 @@ export function listProblems({ node, answer }: Omit<ObservedMember, 'at'>): read
     );
   if (answer.kind === 'answered') return [{ kind: 'unknown', message: 'the cause is unknown' }];
   const { heard, because, isUnfit } = answer;
-  if (isUnfit)
-    return [{ kind: 'unfit-answer', message: `its answer does not fit the description: ${because}` }];
+  if (isUnfit) return [{ kind: 'unfit-answer', message: describeUnfit(because) }];
   if (heard === undefined) return [{ kind: 'unreachable', message: `it does not answer: ${because}` }];
   return heard === 'no-rights'
     ? [{ kind: 'access-denied', message: `it refuses requests: ${because}` }]
     : [{ kind: 'unknown', message: `it is a learner, which has no vote: ${because}` }];
+}
+
+/** The message of the problem `unfit-answer`. Pure. */
+export function describeUnfit(because: string): string {
+  return `its answer does not fit the description: ${because}`;
 }
 
 /** Joins the messages of a member's problems. Pure. */

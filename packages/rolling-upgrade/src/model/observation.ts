@@ -165,6 +165,8 @@ export interface ObservedService {
   readonly groups?: readonly ReplicaGroup[];
   /** Cluster-wide operations that must finish before a node is stopped or counts as healthy again, such as `a repair runs on kv-2`. */
   readonly waitsFor?: readonly string[];
+  /** A path of the service's description that has no value on any member. Without it, no member can finish its `start`, or may `stop`. */
+  readonly missingPath?: { readonly because: string; readonly blocks: 'start' | 'stop' };
   /** Running work that grows with the data. While it advances, the deadlines of a run restart. */
   readonly work?: readonly MemberWork[];
   /** Omitted during a run, and if the service does not report it. */

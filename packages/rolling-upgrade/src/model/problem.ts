@@ -41,6 +41,8 @@ export interface MemberProblem {
   readonly remedy?: Remedy;
   /** Set if only a companion of the service has the problem, such as its lock server. The member's own data may then be the newest. */
   readonly sparesData?: true;
+  /** How often a service that keeps failing has been restarted. Omit if that is unknown. */
+  readonly restarts?: number;
 }
 
 /** The step with which an operator cures a problem. Moult prints it, and never takes it. */

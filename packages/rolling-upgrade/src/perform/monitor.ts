@@ -37,9 +37,9 @@ export class Monitor {
   /** Starts the image checks that are due, and returns all results so far. */
   update(
     situation: Situation,
-    { checkImage }: ServiceDriver,
+    { checkImage, rules }: ServiceDriver,
   ): Pick<Situation, 'downloadedAt' | 'failures' | 'imageChecks' | 'work'> {
-    if (situation.observation.at !== this.#measuredAt) this.#measure(situation);
+    if (situation.observation.at !== this.#measuredAt) this.#measure({ ...situation, rules });
     return {
       downloadedAt: this.downloadedAt,
       work: { advancedAt: this.#advancedAt, says: this.#report.says },

@@ -30,6 +30,8 @@ export interface DowngradeQuery {
 /** A service's rules for upgrades and downgrades. They perform no I/O, so planning stays synchronous. */
 export interface ServiceRules {
   readonly traits: ServiceTraits;
+  /** Where a user has defined the start of a member and each call, as `FILE: KEY`. Omit if no file describes the service. */
+  readonly sources?: { readonly start?: string; readonly calls: Readonly<Record<string, string>> };
   /**
    * Whether a member may be upgraded directly from one version to another while the members in `unhealthy` are unhealthy. Equal versions
    * must always be allowed, so that a node can be repaired before it is upgraded. `facts` are the last observed `ObservedService.facts`.

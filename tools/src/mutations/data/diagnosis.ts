@@ -91,6 +91,13 @@ export const diagnosisInvariants: readonly DataInvariant[] = [
         test: [advice, 'the first size of a grown ring'],
       },
       {
+        rule: 'the quoted log of a halt is redacted',
+        file: 'packages/operator/src/rollout/diagnosis/service-log.ts',
+        find: 'redactLog(line, secrets, maxLineLength)',
+        put: 'line',
+        test: ['packages/operator/src/rollout/diagnosis/service-log.test.ts', 'has no secret'],
+      },
+      {
         rule: 'the log of a crash is redacted',
         file: 'packages/aws/src/observe/aws-observer.ts',
         find: 'await this.#redactCrash(status)',

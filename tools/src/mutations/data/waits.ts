@@ -9,6 +9,13 @@ const inOperator = (file: string): ReturnType<typeof target> =>
 
 const failures = inEngine('model/failures');
 
+const ofMistakes = (file: string): ReturnType<typeof target> =>
+  target(`${engine}/${file}.ts`, `${engine}/proof/description-mistakes`);
+const described = 'packages/described-service/src';
+const inDriver = (file: string): ReturnType<typeof target> =>
+  target(`${described}/${file}.ts`, `${described}/members/missing-paths`);
+const [mistakes, paths] = [ofMistakes('decide/description-mistakes'), inDriver('members/missing-paths')];
+
 /** Invariants of the waits that end early, and of the advice that follows. */
 export const waitInvariants: readonly DataInvariant[] = [
   {
@@ -46,6 +53,55 @@ export const waitInvariants: readonly DataInvariant[] = [
         `${operator}/rollout/diagnosis/member-inspector.ts`,
         `${operator}/rollout/diagnosis/member-inspector`,
       )('a finding expires', 'at < inspection.expiresAt', 'true', 'a finding expires'),
+      mistakes('a path gets two elections', '2 * (electionTimeoutMs ?? queryMs) +', '', 'is outwaited for'),
+      mistakes('every member lacks the value', 'messages.length < nodes.length', 'false', 'is outwaited for'),
+      mistakes('a member may recover for long', 'isNewCluster(situation.plan) ?', 'true ?', 'if it blocks'),
+      mistakes('a stop may change the answers', 'isUntouched(situation) ?', 'true ?', 'if it blocks'),
+      mistakes(
+        'an SSH timeout blames no drain',
+        '|| guestOf(here, here.move.from) === null',
+        '',
+        'may be followed',
+      ),
+      mistakes('a drain gets two queries', '2 * (plan.service.queryMs ?? 0)', '0', 'may be followed'),
+      ofMistakes('model/failures')(
+        'three exits count',
+        'confirmingExits = 3',
+        'confirmingExits = 2',
+        'are outwaited',
+      ),
+      ofMistakes('decide/failed-members')(
+        'peers may be starting',
+        'arePeersStarted &&',
+        '',
+        'are outwaited',
+      ),
+      paths('a start excuses a path', '&& !isExplained(description, respondent)', '', 'no path is blamed'),
+      paths(
+        'an empty list is a value',
+        '!isPath(source) || endsInEmptyList(answers, source)',
+        'false',
+        'no path is blamed',
+      ),
+      paths('rows are alternatives', 'rows.includes(undefined)', 'first === undefined', 'no path is blamed'),
+      paths(
+        'a false check excuses a path',
+        'testCondition(answers, condition) === false',
+        'false',
+        'no path is blamed',
+      ),
+      inDriver('members/find-mistake')(
+        'every member is compared',
+        'states.length < nodes.length',
+        'false',
+        'no path is blamed',
+      ),
+      inDriver('members/state')(
+        'an initialization excuses a path',
+        'isStarting ?? unfinished',
+        'isStarting',
+        'is sealed',
+      ),
     ],
     callSites: [
       inEngine('decide/decide-step')(
@@ -53,6 +109,30 @@ export const waitInvariants: readonly DataInvariant[] = [
         'haltForFailures(situation, { subject, step: step.name, open })',
         'null',
         'halts within 30 s',
+      ),
+      ofMistakes('decide/failed-members')(
+        'the paths are judged',
+        'listUnfitMembers(situation)',
+        '[] as never[]',
+        'halts a creation',
+      ),
+      ofMistakes('decide/failed-members')(
+        'a drain is judged',
+        '?? findSilencedMember(situation, node)',
+        '',
+        'silences its member',
+      ),
+      ofMistakes('decide/steps/calls')(
+        'a silencing drain is undone',
+        "kind === 'silenced'",
+        'false',
+        'silences its member',
+      ),
+      inDriver('observe')(
+        'the driver reports a path',
+        '...(missingPath && { missingPath }),',
+        '',
+        'is named with its file',
       ),
       inEngine('perform/run')('an abort continues', 'abort === null ||', 'true ||', 'one abort ends'),
       inOperator('commands/apply/settings-restarts')(

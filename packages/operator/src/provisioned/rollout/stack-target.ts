@@ -35,6 +35,7 @@ import { openObservedCluster } from './open-run.js';
 import { pickTemplate } from './pick-template.js';
 import { publishStoppedResize } from './publish-resize.js';
 import { readTargetOverrides } from './stack-overrides.js';
+import { quoteFailedStart } from './quote-failed-start.js';
 import { listPending } from './pending-changes.js';
 import { addCautions } from './image-cautions.js';
 import { refuseFutileReplacement } from './refuse-futile.js';
@@ -206,6 +207,7 @@ export function createStackDeployment(session: CommandSession, stack: RunStack):
       const advice = await adviseOnNodes(session, description, seen);
       return { ...advice, repair: await adviseHaltedLogins(session, description, advice.repair) };
     },
+    quoteLog: (halt) => quoteFailedStart(session, description, halt),
     report: {
       folder,
       ec2: clients.ec2Reads,

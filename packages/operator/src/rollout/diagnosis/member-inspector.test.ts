@@ -27,6 +27,7 @@ function createInspector(evidence: Partial<UnitEvidence> | Error, now = () => 0)
         isNearlyFull: false,
         stalledSeconds: 0,
         wasReady: false,
+        restarts: 4,
         ageSeconds: 9_000,
       },
       evidence,
@@ -90,6 +91,7 @@ test.each<[Partial<UnitEvidence>, string]>([
 ])('the first error of an unknown crash is quoted without secrets', async (evidence, quote) => {
   expect(readProblem(await createInspector(evidence).inspect(seen, ['kv-1']))).toEqual({
     kind: 'crashing',
+    restarts: 4,
     message: `consul keeps failing: "${quote}"`,
   });
 });

@@ -81,7 +81,10 @@ export class MemberInspector {
       const units = await Promise.all(
         this.#units.map(async (unit) => ({ unit, evidence: await readUnitEvidence(run, node, unit) })),
       );
-      const faults = units.flatMap(({ unit, evidence }) => classifyEvidence(evidence, unit, secrets) ?? []);
+      const faults = units.flatMap(({ unit, evidence }) => {
+        const problem = classifyEvidence(evidence, unit, secrets);
+        return problem?.kind === 'crashing' ? { ...problem, restarts: evidence.restarts } : (problem ?? []);
+      });
       const problems =
         faults.length > 0
           ? faults

@@ -10,6 +10,8 @@ export interface UnitEvidence {
   readonly ageSeconds: number;
   /** The unit's result according to systemd, such as `oom-kill`. */
   readonly result: string;
+  /** How often systemd has restarted the unit since it was last started by hand. */
+  readonly restarts: number;
   /**
    * The relevant lines of one attempt: the last failed one if the unit is failing, and otherwise the latest. Lines before its ready line are
    * left out.
@@ -31,6 +33,7 @@ const schema: z.ZodType<UnitEvidence> = z.object({
   state: z.enum(['failing', 'running', 'starting', 'stopped', 'stopping']),
   ageSeconds: z.number(),
   result: z.string(),
+  restarts: z.number(),
   lines: z.array(z.string()),
   lastLine: z.string(),
   full: z.array(z.enum(['data', 'root'])),
@@ -102,9 +105,9 @@ printf '%s' "$relevant" | tail -n "+$((\${ready_at:-0} + 1))" |
   awk -v first=$first 'NR <= first { print; next } { last[NR] = $0; delete last[NR - 40] }
     END { for (i = NR - 39; i <= NR; i++) if (i in last) print last[i] }' |
   jq -Rnc --arg state $state --argjson age "$age" --arg last "$(log 1 | cut -c 1-1000)" --arg result "$(show Result)" \\
-    --argjson nearly_full $nearly_full --argjson stalled "$stalled" --argjson ready $ready \\
+    --argjson nearly_full $nearly_full --argjson stalled "$stalled" --argjson ready $ready --argjson restarts "\${restarts:-0}" \\
     '{ state: $state, ageSeconds: $age, result: $result, lines: [inputs], lastLine: $last, full: $ARGS.positional, isNearlyFull: $nearly_full,
-      stalledSeconds: $stalled, wasReady: $ready }' \\
+      stalledSeconds: $stalled, wasReady: $ready, restarts: $restarts }' \\
     --args $(name_if_full data ${dataPath}) $(name_if_full root /)
 `;
 

@@ -8,7 +8,7 @@ import { byNode } from '../../model/index-of.js';
 import type { MemberAnswer } from '../../model/observation.js';
 import type { Plan } from '../../plan/plan.js';
 import { rootGuest } from '../root-site.js';
-import { findSilencingCall } from '../silencing-call.js';
+import { describeSilencing, findSilencingCall } from '../silencing-call.js';
 import type { NodeSite, Situation } from '../site.js';
 
 const hint = '; the check is skipped once its service is stopped';
@@ -36,7 +36,7 @@ function describeSilence(here: NodeSite): string {
   const { subject, move } = here;
   const call = findSilencingCall(here);
   if (call !== undefined)
-    return `${subject} stopped answering after the call "${call}", so it is unknown whether it may stop`;
+    return `${subject} ${describeSilencing(here, call)}, so it is unknown whether it may stop`;
   const unknown = `${subject} does not answer, so it is unknown whether it may stop${hint}`;
   return move.rebuild === true ? unknown : `${unknown}. Reboot its instance if that hangs`;
 }

@@ -3,7 +3,7 @@ import { holds, no, notApplicable, notYet, reopen, type Verdict } from '../../jo
 import type { CallPoint } from '../../model/service-call.js';
 import type { StepName } from '../../model/step-name.js';
 import type { Move, Plan } from '../../plan/plan.js';
-import { findSilencingCall } from '../silencing-call.js';
+import { describeSilencing, findSilencingCall } from '../silencing-call.js';
 import { othersWhole } from '../gates/others-whole.js';
 import { noEmptyStart, sameMember, servesFromItsData } from '../gates/root.js';
 import { callsInEffect, isAlreadyDown, safeToStop } from '../gates/safe-to-stop.js';
@@ -99,7 +99,7 @@ function preparationUndone(here: NodeSite): Verdict {
     return reopen(on, 'save-snapshot', 'its calls are undone, because it is not stopped now');
   return no(
     on,
-    `${subject} stopped answering after the call "${call}", so its calls are undone. A member must answer until it is stopped: correct or remove that call`,
+    `${subject} ${describeSilencing(here, call)}, so its calls are undone. A member must answer until it is stopped: correct or remove that call`,
   );
 }
 
@@ -126,10 +126,11 @@ const preparedMs = 60_000;
  * still be running is given up only after the run has halted at it.
  */
 function isBlocked(here: NodeSite): boolean {
-  const { progress, observation, subject } = here;
+  const { progress, observation, subject, failures = [] } = here;
   const state = subjectOf(progress, subject).steps['before-stop'];
   if (state === undefined || safeToStop(here).kind === 'holds') return false;
   if (state.kind === 'intended') return (progress.fixedAt ?? 0) > state.at;
+  if (failures.some(({ node, kind }) => node === subject && kind === 'silenced')) return true;
   const since = state.kind === 'acted' ? (state.answeredAt ?? state.at) : state.at;
   return observation.at - since > preparedMs;
 }

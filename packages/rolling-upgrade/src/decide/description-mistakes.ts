@@ -1,0 +1,94 @@
+import { attemptOf, subjectOf } from '../journal/progress.js';
+import { confirmFailureMs, type MemberFailure } from '../model/failures.js';
+import { describeUnfit, listProblems } from '../model/list-problems.js';
+import { isPlannedChange } from '../plan/order.js';
+import type { Plan } from '../plan/plan.js';
+import { findSilencingCall, describeSilencing } from './silencing-call.js';
+import { expectedMembers, guestOf, moveOf, nodeSite, type Situation } from './site.js';
+
+/** Stands in for the election timeout (ms) of a service that declares neither that nor the time of a query. */
+const usualQueryMs = 4_000;
+
+/**
+ * The failures of members that all lack a value of their description. Safety rule: the members of a new cluster may lack a value until they
+ * have found each other, so only two election timeouts without it show a mistake. Pure.
+ */
+export function listUnfitMembers(situation: Situation): readonly MemberFailure[] {
+  const { electionTimeoutMs, queryMs = usualQueryMs } = situation.plan.service;
+  const confirmMs = 2 * (electionTimeoutMs ?? queryMs) + confirmFailureMs;
+  const nodes = expectedMembers(situation);
+  const unfit = findUnfitAnswer(situation, nodes) ?? findMissingPath(situation);
+  if (unfit === undefined) return [];
+  const { message, ...scope } = unfit;
+  return nodes.map((node) => ({
+    node,
+    kind: 'unfit-answer',
+    because: `${node}: ${message}`,
+    confirmMs,
+    ...scope,
+  }));
+}
+
+interface Unfit extends Pick<MemberFailure, 'blocksOnly'> {
+  readonly message: string;
+}
+
+/** Safety rule: a single member may lack a value only because it is still starting. */
+function findUnfitAnswer({ observation }: Situation, nodes: readonly string[]): Unfit | undefined {
+  const messages = observation.service.members.flatMap((member) => {
+    const [problem] = nodes.includes(member.node) ? listProblems(member) : [];
+    return problem?.kind === 'unfit-answer' ? problem.message : [];
+  });
+  const [message, other] = new Set(messages);
+  return message === undefined || other !== undefined || messages.length < nodes.length
+    ? undefined
+    : { message };
+}
+
+/**
+ * Safety rule: a correct path has no value either while a cluster has no leader, or recovers its data. So it counts only while the cluster is
+ * new, or before a planned change has touched any node.
+ */
+function findMissingPath(situation: Situation): Unfit | undefined {
+  const { missingPath } = situation.observation.service;
+  if (missingPath === undefined) return undefined;
+  const message = describeUnfit(missingPath.because);
+  if (missingPath.blocks === 'start') return isNewCluster(situation.plan) ? { message } : undefined;
+  return isUntouched(situation) ? { message, blocksOnly: 'safe-to-stop' } : undefined;
+}
+
+function isNewCluster({ forms, restart, moves }: Plan): boolean {
+  return forms === 'yes' && (restart === 'creation' || moves.every(({ change }) => change === 'join'));
+}
+
+/** Whether a planned change has neither stopped a member nor sent a call before a stop. */
+function isUntouched({ plan, progress }: Situation): boolean {
+  return isPlannedChange(plan) && plan.moves.every(({ node }) => isUnprepared(subjectOf(progress, node)));
+}
+
+/** A node whose calls were undone has started over from `save-snapshot`. */
+function isUnprepared(own: ReturnType<typeof subjectOf>): boolean {
+  const calls = own.steps['before-stop'];
+  const hasSentCall = calls !== undefined && calls.kind !== 'started' && calls.effect !== null;
+  return own.stage === 'before' && !hasSentCall && attemptOf(own, 'save-snapshot') === 1;
+}
+
+/**
+ * The failure of a member that has been silent since a call before its stop has returned. Safety rule: its instance must answer, because an
+ * SSH timeout says nothing about the call. A slow service gets the time of two queries. Pure.
+ */
+export function findSilencedMember(situation: Situation, node: string): MemberFailure | null {
+  const { plan, progress } = situation;
+  const { 'before-stop': calls, 'undo-calls': undos } = subjectOf(progress, node).steps;
+  if (calls === undefined || calls.kind === 'intended' || undos !== undefined) return null;
+  const here = nodeSite(situation, moveOf(plan, node));
+  const call = findSilencingCall(here);
+  if (call === undefined || guestOf(here, here.move.from) === null) return null;
+  return {
+    node,
+    kind: 'silenced',
+    because: `${node}: it ${describeSilencing(here, call)}`,
+    confirmMs: Math.max(confirmFailureMs, 2 * (plan.service.queryMs ?? 0)),
+    blocksOnly: 'safe-to-stop',
+  };
+}

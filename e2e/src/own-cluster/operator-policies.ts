@@ -26,7 +26,8 @@ export async function readPolicies(
   words: readonly string[],
   run: RunMoult,
 ): Promise<readonly PolicyDocument[] | null> {
-  const [command = '', environment] = words;
+  const [command = '', second] = words;
+  const environment = command === 'service' ? words.at(-1) : second;
   if (environment === undefined || unrestricted.has(command)) return null;
   const findFlag = (flag: string): readonly string[] =>
     words.includes(flag) ? words.slice(words.indexOf(flag)).slice(0, 2) : [];

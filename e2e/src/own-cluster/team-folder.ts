@@ -90,18 +90,18 @@ export class TeamFolder implements AsyncDisposable {
     expect(signal, `moult ${line}\n${all}`).toBe('SIGKILL');
   }
 
-  /** Runs `moult`, injects a fault as soon as it prints a text, and expects the exit code. Returns the output. */
+  /** Runs `moult`, injects a fault as soon as it prints a text, and expects the exit code. Returns the output. `interrupt` acts as Ctrl-C. */
   async disturbMoult(
     line: string,
     at: string | RegExp,
-    inject: () => Promise<void>,
+    inject: (interrupt: () => void) => Promise<void>,
     expected = 0,
   ): Promise<string> {
     const [program, ...first] = this.#moult;
     const child = this.#start(program, [...first, ...line.split(' ')], await this.authorize(line));
     let injected: Promise<void> | undefined;
     child.all.on('data', (chunk: Buffer) => {
-      if (hasText(chunk, at)) injected ??= inject();
+      if (hasText(chunk, at)) injected ??= inject(() => void child.kill('SIGINT'));
     });
     const { exitCode, all } = await child;
     await injected;

@@ -70,12 +70,7 @@ export const waitInvariants: readonly DataInvariant[] = [
         'confirmingExits = 2',
         'are outwaited',
       ),
-      ofMistakes('decide/failed-members')(
-        'peers may be starting',
-        'arePeersStarted &&',
-        '',
-        'are outwaited',
-      ),
+      ofMistakes('decide/failed-members')('peers may be starting', 'arePeersStarted &&', '', 'are outwaited'),
       paths('a start excuses a path', '&& !isExplained(description, respondent)', '', 'no path is blamed'),
       paths(
         'an empty list is a value',

@@ -16,16 +16,18 @@ export interface SettingOverride {
   readonly value: string | null;
   /** The value of the definition or its image. */
   readonly configured: string;
+  /** A sentence that says how the override ends. It must not contain a value. */
+  readonly remedy?: string;
 }
 
-/** One way to reconfigure a running service. Moult reports its overrides, and never removes them. */
+/** One way to reconfigure a running service. Moult reports its overrides, and reading them changes nothing. */
 export interface OverrideSource {
   /** Completes the sentence "The setting is overridden by …", such as `ALTER SYSTEM`. */
   readonly name: string;
   /** `cluster`: all members have the same values, so one of them is queried. */
   readonly scope: 'cluster' | 'member';
-  /** A sentence that says how such an override ends. */
-  readonly remedy?: string;
+  /** Set if `apply` stores the definition's value again, so that `plan` already lists a difference as a change. */
+  readonly isPlanned?: true;
   /** Whether it can override anything in these settings or their image. Pure. Omit if it always can. */
   canOverride?(settings: DefinedSettings): boolean;
   /**

@@ -100,13 +100,14 @@ export async function readIdentity(
   };
 }
 
-/** Reads the settings that Moult depends on. */
+/** Reads the running values of settings, by default of those that Moult depends on. */
 export async function readSettings(
   member: CqlMember,
   limits?: CallOptions,
+  names: readonly string[] = settingNames,
 ): Promise<ReadonlyMap<string, string>> {
   const row = z.object({ name: z.string(), value: optionalText });
-  const where = `WHERE name IN (${settingNames.map(literal).join(', ')})`;
+  const where = `WHERE name IN (${names.map(literal).join(', ')})`;
   const rows = await member.run(select('system_views.settings', row, where), limits);
   return new Map(rows.flatMap(({ name, value }) => (value === null ? [] : [[name, value] as const])));
 }

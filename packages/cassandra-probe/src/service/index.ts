@@ -14,6 +14,7 @@ import { diagnostics } from './diagnostics.js';
 import { finalization } from './finalization.js';
 import { initialize } from './initialize.js';
 import { logins } from './logins.js';
+import { overrides } from './overrides.js';
 import { rebuild } from './rebuild.js';
 import { resize } from './resize.js';
 import { certificates, passwords, rotation } from './rotation.js';
@@ -45,6 +46,7 @@ export const cassandra: ServiceDefinition = {
   },
   adoption,
   finalization,
+  overrides,
   lostSettings: {
     rebuild:
       'A rebuilt node does not keep settings that were made with nodetool or JMX, such as throughput limits and disableautocompaction.',

@@ -18,6 +18,7 @@ import { consulBackup } from './backup.js';
 import { diagnostics } from './diagnostics.js';
 import { gossipKeyName, newGossipKey } from './gossip-key.js';
 import { gossipRotation } from './gossip-rotation.js';
+import { overrides } from './overrides.js';
 import { consulRebuild } from './rebuild.js';
 import { sharedGossipKey } from './shared-gossip-key.js';
 
@@ -102,6 +103,7 @@ export const consulLoopback: ServiceDefinition = {
   }),
   provisioning: loopbackProvisioning,
   adoption: consulAdoption,
+  overrides,
   lostSettings: {
     rebuild:
       'A rebuilt server does not keep its maintenance mode, or the services, checks and tokens that were given to its own agent.',

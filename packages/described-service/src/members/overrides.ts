@@ -29,7 +29,6 @@ export function buildOverrideSources(description: Description): readonly Overrid
   return (description.overrides ?? []).map((entry) => ({
     name: entry.source,
     scope: entry.list.shared === true ? 'cluster' : 'member',
-    ...(entry.remedy !== undefined && { remedy: entry.remedy }),
     read: async (connection, node, { service }) => {
       const member = await DescribedMember.open(description, connection, node);
       const limits = queryLimits({ description, connection });
@@ -39,6 +38,7 @@ export function buildOverrideSources(description: Description): readonly Overrid
         setting,
         value: value === null ? null : member.redact(value),
         configured: member.redact(configured),
+        ...(entry.remedy !== undefined && { remedy: entry.remedy }),
       }));
     },
   }));

@@ -93,13 +93,13 @@ const oplogSize = {
 /** Reads a member's version, identity, settings and current operations. */
 export async function readServer(member: MongoMember, limits?: CallOptions): Promise<ServerView> {
   const run = <Reply>(command: Command<Reply>): Promise<Reply> => member.run(command, limits);
-  const [status, versions, { parsed }, current, id, [size]] = await Promise.all([
+  const [status, versions, { parsed }, current, id, size] = await Promise.all([
     run(serverStatus),
     readCompatibility(member, limits),
     run(options),
     run(operations),
     readId(member, limits),
-    run(oplogSize),
+    readOplogSize(member, limits),
   ]);
   const { oplog, oplogTruncation } = status;
   return {
@@ -116,6 +116,14 @@ export async function readServer(member: MongoMember, limits?: CallOptions): Pro
       minRetentionMs: (oplogTruncation?.oplogMinRetentionHours ?? 0) * 3_600_000,
     },
   };
+}
+
+/** The size of a member's oplog, and its limit. Undefined if it has none. */
+export async function readOplogSize(
+  member: MongoMember,
+  limits?: CallOptions,
+): Promise<Pick<Oplog, 'bytes' | 'maxBytes'> | undefined> {
+  return (await member.run(oplogSize, limits))[0];
 }
 
 /** The version that a member runs. It needs no login. */

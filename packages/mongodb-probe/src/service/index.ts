@@ -11,6 +11,7 @@ import { diagnostics } from './diagnostics.js';
 import { finalization } from './finalization.js';
 import { initialize } from './initialize.js';
 import { logins } from './logins.js';
+import { overrides } from './overrides.js';
 import { rebuild } from './rebuild.js';
 import { resize } from './resize.js';
 import { certificates, passwords, rotation } from './rotation.js';
@@ -50,6 +51,7 @@ export const mongodb: ServiceDefinition = {
   provisioning,
   adoption,
   finalization,
+  overrides,
   lostSettings: {
     rebuild:
       'A rebuilt member keeps hidden, priority and tags, but not votes: 0, secondaryDelaySecs, a resized oplog or values of setParameter.',

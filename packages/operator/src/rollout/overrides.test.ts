@@ -4,7 +4,12 @@ import { listOverrideWarnings, type OverrideReport, readOverrides } from './over
 
 type Answer = Error | readonly SettingOverride[] | null;
 
-const threads = (value: string): SettingOverride => ({ setting: 'threads', value, configured: '4' });
+const threads = (value: string): SettingOverride => ({
+  setting: 'threads',
+  value,
+  configured: '4',
+  remedy: 'A restart discards the value.',
+});
 
 /** The report for members with these answers. An omitted node of `a` to `d` does not respond. */
 async function read(
@@ -15,7 +20,6 @@ async function read(
   const source: OverrideSource = {
     name: 'kvctl',
     scope,
-    remedy: 'A restart discards the value.',
     read: (_, node) => {
       queried.push(node);
       const answer = answers[node] ?? null;
@@ -77,6 +81,7 @@ test.each([
 test.each([
   ['key_cache_size', '64MiB'],
   ['default_keyspace_rf', '1'],
+  ['compaction_throughput', '8MiB/s'],
   ['shared_preload_libraries', 'auto_explain, pg_stat_statements'],
 ])('the value of %s is shown', async (setting, value) => {
   const report = await read('cluster', { a: [{ setting, value, configured: '' }] });

@@ -47,16 +47,8 @@ const maxFailures = 2;
 /** The names of settings that may hold a secret. */
 const secretName = /passw|passphrase|pwd|secret|token|credential|jaas|key(?![a-z_.-]*(?:cache|space))/i;
 
-/** Up to 40 characters of numbers and words. A command, a URL or a connection string, which may contain a secret, has other characters. */
-const plainValue = /^(?=.{0,40}$)[\w.+-]*(?:, ?[\w.+-]+)*$/;
-
-/** The sources that can override one of these settings. Pure. */
-export function listOverrideSources(
-  sources: readonly OverrideSource[] | undefined,
-  settings: DefinedSettings,
-): readonly OverrideSource[] {
-  return (sources ?? []).filter((source) => source.canOverride?.(settings) ?? true);
-}
+/** Up to 40 characters of numbers and words, or a rate. A command, a URL or a connection string, which may contain a secret, has other characters. */
+const plainValue = /^(?=.{0,40}$)[\w.+-]*(?:, ?[\w.+-]+)*(?:\/s)?$/;
 
 /** Queries the members for the values that override the definition. Changes nothing, and never rejects. */
 export async function readOverrides(
@@ -125,15 +117,17 @@ async function readCluster(
 /** Joins the nodes that have the same override, or the same reason why theirs are unknown. */
 function summarize(readings: readonly Reading[]): OverrideReport {
   const found = readings.flatMap(({ source, nodes, ...reading }) =>
-    'overrides' in reading ? reading.overrides.map((one) => ({ source, nodes, ...hideSecrets(one) })) : [],
+    'overrides' in reading
+      ? reading.overrides.map((one) => ({ source, nodes, remedy: one.remedy, ...hideSecrets(one) }))
+      : [],
   );
   const unknown = readings.filter((reading) => 'because' in reading);
   return {
-    found: joinNodes(found).map(({ source, nodes, ...override }) => ({
+    found: joinNodes(found).map(({ source, nodes, remedy, ...override }) => ({
       ...override,
       source: source.name,
       nodes,
-      message: describeOverride(source, nodes, override),
+      message: [describeOverride(source, nodes, override), remedy ?? []].flat().join(' '),
     })),
     unknown: joinNodes(unknown).map(({ source, nodes, because }) => ({
       source: source.name,
@@ -170,8 +164,7 @@ function describeOverride(
   { setting, value, configured }: ShownOverride,
 ): string {
   const values = value === null || configured === null ? '' : `: it is "${value}", not "${configured}"`;
-  const finding = `The setting ${setting} is overridden by ${source.name} ${describePlace(source, nodes)}${values}.`;
-  return source.remedy === undefined ? finding : `${finding} ${source.remedy}`;
+  return `The setting ${setting} is overridden by ${source.name} ${describePlace(source, nodes)}${values}.`;
 }
 
 function describePlace({ scope }: OverrideSource, nodes: readonly string[]): string {

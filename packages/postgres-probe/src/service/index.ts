@@ -8,6 +8,7 @@ import { postgresDriver } from '../driver/driver.js';
 import { postgresRules } from '../driver/rules.js';
 import { formatPatronictl } from '../health/printed-commands.js';
 import { clusterSettings } from '../settings/cluster-settings.js';
+import { overrides } from '../settings/overrides.js';
 import { openSlotCopies } from '../slots/slot-copies.js';
 import { SlotKeeper } from '../slots/slot-keeper.js';
 import { createAccess } from './access.js';
@@ -106,6 +107,7 @@ export const postgres: ServiceDefinition = {
   },
   adoption: postgresAdoption,
   provisioning,
+  overrides,
   lostSettings: {
     rebuild:
       "A rebuilt member gets the primary's ALTER SYSTEM settings in place of its own, and does not keep Patroni tags that were set by hand, such as nofailover and nosync.",

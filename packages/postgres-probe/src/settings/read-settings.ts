@@ -155,10 +155,13 @@ function chooseEffectiveValue(
   return loaded === wanted ? loaded : shown;
 }
 
+/** Whether Patroni passes a parameter on the command line, which no file overrides. The exception can be reloaded. Pure. */
+export function isOnCommandLine(name: string): boolean {
+  return isControlled(name) && name !== 'wal_keep_size';
+}
+
 function toState({ name, context, unapplied, isAltered, isOfImage }: ParameterRow): ParameterState {
-  // Patroni passes the parameters that it controls on the command line, which no file overrides. The exception can be reloaded.
-  const isOnCommandLine = isControlled(name) && name !== 'wal_keep_size';
-  if (isAltered && !isOnCommandLine) return { context, unapplied, overriddenBy: 'ALTER SYSTEM' };
+  if (isAltered && !isOnCommandLine(name)) return { context, unapplied, overriddenBy: 'ALTER SYSTEM' };
   return { context, unapplied, overriddenBy: isOfImage && !isControlled(name) ? 'the image' : null };
 }
 

@@ -3,7 +3,10 @@ import { expect, test } from 'vitest';
 import { SimulatedOperator } from '../../testing/simulated-operator.js';
 
 /** A cluster whose applied definition has `threads: 4`. Its second member runs with `running` threads. */
-async function createCluster(running: Error | string): Promise<SimulatedOperator> {
+async function createCluster(
+  running: Error | string,
+  more: Partial<OverrideSource> = {},
+): Promise<SimulatedOperator> {
   const operator = new SimulatedOperator();
   setThreads(operator, 4);
   await operator.run('apply');
@@ -18,7 +21,7 @@ async function createCluster(running: Error | string): Promise<SimulatedOperator
       return Promise.resolve([{ setting: 'threads', value: running, configured }]);
     },
   };
-  Object.assign(operator.service.definition, { overrides: [source] });
+  Object.assign(operator.service.definition, { overrides: [{ ...source, ...more }] });
   return operator;
 }
 
@@ -55,5 +58,11 @@ test.each(['status', 'plan'])('%s succeeds if the overrides cannot be read, and 
 test('no member is queried for settings that nothing can override', async () => {
   const operator = await createCluster(new Error('timeout'));
   setThreads(operator, undefined);
+  expect((await operator.run('plan')).result).not.toHaveProperty('overrides');
+});
+
+test('a difference that plan lists as a change is an override only for status', async () => {
+  const operator = await createCluster('8', { isPlanned: true });
+  expect((await operator.run('status')).status?.overrides?.found).toHaveLength(1);
   expect((await operator.run('plan')).result).not.toHaveProperty('overrides');
 });

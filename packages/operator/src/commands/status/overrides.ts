@@ -17,7 +17,7 @@ export async function readAppliedOverrides(
     if (record === null) return undefined;
     const { service, clusterSettings = {} } = appliedDeployment(record).definition;
     const settings = { service: service.settings, cluster: clusterSettings };
-    return await readStackOverrides(session, stack, nodes, settings);
+    return await readStackOverrides(session, stack, nodes, { sources, settings });
   } catch (error) {
     const all = stack.nodes.map(({ name }) => name);
     return reportUnread(sources, all, errorMessage(error));

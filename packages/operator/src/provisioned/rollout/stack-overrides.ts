@@ -1,14 +1,15 @@
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import { errorMessage, type Observation } from '@moult/rolling-upgrade/internal';
-import type { DefinedSettings } from '@moult/service';
-import {
-  listOverrideSources,
-  type OverrideReport,
-  readOverrides,
-  reportUnread,
-} from '../../rollout/overrides.js';
+import type { DefinedSettings, OverrideSource } from '@moult/service';
+import { type OverrideReport, readOverrides, reportUnread } from '../../rollout/overrides.js';
 import type { MemberSession } from '../session/cluster-session.js';
 import { openObservedCluster } from './open-run.js';
+
+/** The sources to read, and the settings to compare them with. */
+interface OverrideQuery {
+  readonly sources: readonly OverrideSource[];
+  readonly settings: DefinedSettings;
+}
 
 /**
  * Reads the values that override these settings in a provisioned cluster. `responding` are the nodes to query. Undefined if nothing can
@@ -18,9 +19,9 @@ export async function readStackOverrides(
   session: MemberSession,
   stack: ClusterDescription,
   responding: readonly string[],
-  settings: DefinedSettings,
+  { sources: known, settings }: OverrideQuery,
 ): Promise<OverrideReport | undefined> {
-  const sources = listOverrideSources(session.release.service.overrides, settings);
+  const sources = known.filter((source) => source.canOverride?.(settings) ?? true);
   if (sources.length === 0) return undefined;
   const all = stack.nodes.map(({ name }) => name);
   try {
@@ -40,5 +41,6 @@ export async function readTargetOverrides(
   const { serviceSettings: service, clusterSettings: cluster = {} } = session.release;
   if (service === undefined) return undefined;
   const responding = members.flatMap(({ node, answer }) => (answer.kind === 'answered' ? node : []));
-  return readStackOverrides(session, stack, responding, { service, cluster });
+  const sources = (session.release.service.overrides ?? []).filter(({ isPlanned }) => isPlanned !== true);
+  return readStackOverrides(session, stack, responding, { sources, settings: { service, cluster } });
 }

@@ -14,6 +14,7 @@ const features: readonly Feature[] = [
     (one) => one.workload !== undefined || one.scriptedWorkload !== undefined,
   ],
   ['finalize', 'finalize-an-upgrade.md', (one) => one.finalization],
+  ['report overrides', '../reference/service-settings.md#overrides', (one) => one.overrides],
   ['rebuild a member', 'replace-a-failed-machine.md#lost-data', (one) => one.rebuild],
   ['resize', 'resize-a-cluster.md', (one) => one.resize],
   ['back up and restore', 'restore.md', (one) => one.backup],
@@ -38,7 +39,7 @@ export async function capabilityTable(): Promise<string> {
   return markdownTable(
     ['feature', ...groups.map(({ names }) => names.join(', '))],
     features.map(([title, guide], at) => [
-      `[${title}](../guides/${guide})`,
+      `[${title}](${guide.startsWith('../') ? guide : `../guides/${guide}`})`,
       ...groups.map(({ cells }) => cells[at] ?? ''),
     ]),
   );

@@ -65,7 +65,7 @@ async function readAutopilot(caller: Caller, service: ConfiguredSettings): Promi
   const remedy = 'To change it, run consul operator autopilot set-config.';
   return compare(selectLeaves(service, /^autopilot\./), { autopilot: raw }).map((one) => ({
     ...one,
-    // Safety rule: if the operator turned the cleanup back on during a run, autopilot would remove the server that is being replaced.
+    // If the operator turned the cleanup back on during a run, autopilot would remove the server that is being replaced.
     remedy:
       !cleanupDeadServers && guardSettings.includes(one.setting)
         ? `A run changes this value until it ends, so leave it while one is unfinished. ${remedy}`

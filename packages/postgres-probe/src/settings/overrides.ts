@@ -53,7 +53,7 @@ export const overrides: readonly OverrideSource[] = [
   },
 ];
 
-/** Safety rule: a restore turns archiving off, because the data would otherwise write into the archive of its source. */
+/** A restore turns archiving off, because the data would otherwise write into the archive of its source. */
 function adviseReset(setting: string): string {
   const command = `run there: ${formatReset(setting)}`;
   return setting === 'archive_mode'

@@ -71,8 +71,8 @@ export default defineCluster({
   }
 
   /** Runs `moult build`, and returns its output. */
-  build(expected = 0): Promise<string> {
-    return this.team.moult(`build --subnet ${this.#subnet}`, expected);
+  build(expected = 0, flags = ''): Promise<string> {
+    return this.team.moult(`build --subnet ${this.#subnet} ${flags}`.trim(), expected);
   }
 
   /** Runs the command of each of the description's protections. Returns the state of each before and after. */

@@ -55,7 +55,8 @@ test(
   'an upgrade under traffic leaves leadership balanced, and measures its downtime',
   { timeout },
   async () => {
-    await team.moult('access dev issue orders --out orders');
+    await team.write('orders.txt', 'manage topic orders\nuse group orders\n');
+    await team.moult('access dev issue orders --out orders --policy orders.txt');
     await using traffic = await startKafkaTraffic(cluster, { folder: 'orders', topic: 'orders' });
     await team.edit(before, after);
     await cluster.build();

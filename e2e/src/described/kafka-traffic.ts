@@ -54,7 +54,7 @@ export async function startKafkaTraffic(
     'bootstrap.servers': nodes.map(({ serviceAddress }) => `${serviceAddress}:9092`).join(','),
     'security.protocol': 'SASL_SSL',
     'ssl.ca.pem': await read('ca.pem'),
-    'sasl.mechanism': 'PLAIN',
+    'sasl.mechanism': 'SCRAM-SHA-512',
     'sasl.username': await read('user'),
     'sasl.password': await read('password'),
   };

@@ -1,9 +1,9 @@
-import { readFile, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { randomUUID } from 'node:crypto';
 import { expectReason } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { TeamFolder } from '../own-cluster/team-folder.js';
 import { DescribedCluster, locateShipped } from './described-cluster.js';
+import { issueKafkaLogin, toClientProperties } from './kafka-access.js';
 import { type RefusingProxy, startRefusingProxy } from './refusing-proxy.js';
 
 const timeout = 1_200_000;
@@ -29,19 +29,9 @@ afterAll(async () => {
   await team[Symbol.asyncDispose]();
 });
 
-/** Issues the application's files, and returns the client properties with them. Later lines of such a file replace earlier ones. */
+/** Issues a login for the topics and groups that begin with `shop.`, and returns the client properties with it. */
 async function issueAccess(): Promise<string> {
-  await rm(join(team.path, 'shop'), { recursive: true, force: true });
-  await team.moult('access dev issue shop --out shop');
-  const read = (name: string) => readFile(join(team.path, 'shop', name), 'utf8');
-  return `default.api.timeout.ms=10000
-request.timeout.ms=5000
-security.protocol=SASL_SSL
-ssl.truststore.type=PEM
-ssl.truststore.certificates=${(await read('ca.pem')).replaceAll('\n', ' ')}
-sasl.mechanism=PLAIN
-sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="${await read('user')}" password="${await read('password')}";
-`;
+  return toClientProperties(await issueKafkaLogin(team, 'shop'));
 }
 
 /** Runs a tool on the first node's instance. `words` end with its option for the client properties. Returns the output and the exit code. */
@@ -68,11 +58,10 @@ async function readVoters(): Promise<Record<string, string>> {
 }
 
 async function expectAllRecords(): Promise<void> {
-  const consume =
-    'consumer.ConsoleConsumer --topic orders --from-beginning --max-messages 100 --consumer.config';
+  const consume = `ConsoleConsumer --group shop.${randomUUID()} --topic shop.orders --from-beginning --max-messages 100 --consumer.config`;
   const output = await runTool(consume, await issueAccess());
   expect(new Set(output.match(/^\d+$/gm)).size, output).toBe(100);
-  expect(await administer('TopicCommand --describe --topic orders')).toMatch(/Isr: \d,\d,\d\s/);
+  expect(await administer('TopicCommand --describe --topic shop.orders')).toMatch(/Isr: \d,\d,\d\s/);
   expect(await team.moult('status dev')).not.toContain('next:');
 }
 
@@ -84,9 +73,13 @@ test(
     await cluster.build();
     expect(await team.moult('apply dev --yes')).not.toContain('unencrypted');
     const login = await issueAccess();
-    expect(await runTool('TopicCommand --create --topic orders --command-config', login)).toContain('exit 0');
-    expect(await runTool('ConsoleProducer --topic orders --producer.config', login)).toContain('exit 0');
-    expect(await administer('TopicCommand --describe --topic orders')).toContain('min.insync.replicas=2');
+    expect(await runTool('TopicCommand --create --topic shop.orders --command-config', login)).toContain(
+      'exit 0',
+    );
+    expect(await runTool('ConsoleProducer --topic shop.orders --producer.config', login)).toContain('exit 0');
+    expect(await administer('TopicCommand --describe --topic shop.orders')).toContain(
+      'min.insync.replicas=2',
+    );
     const brokers = await administer('BrokerApiVersionsCommand');
     expect(new Set(brokers.match(/rack: [a-z]+-[a-z]+-\d[a-z]/g)).size, brokers).toBe(3);
     await expectAllRecords();
@@ -109,7 +102,7 @@ test(
       await list(useProtocol('PLAINTEXT')),
       await list(useProtocol('SASL_PLAINTEXT')),
     ];
-    expect(accepted).toMatch(/^orders$/m);
+    expect(accepted).toMatch(/^shop\.orders$/m);
     expect(wrongPassword).toContain('SaslAuthenticationException');
     expect(withoutCertificate).toContain('SslAuthenticationException');
     for (const output of others) expect(output).toMatch(/TimeoutException[^]*exit 1$/m);
@@ -127,19 +120,11 @@ test(
   { timeout },
   async () => {
     const login = await issueAccess();
-    const lower = 'ConfigCommand --alter --topic orders --add-config min.insync.replicas=1 --command-config';
+    const lower =
+      'ConfigCommand --alter --topic shop.orders --add-config min.insync.replicas=1 --command-config';
     expect(await runTool(lower, login)).toContain('TopicAuthorizationException');
     expect(await runTool('TopicCommand --delete --topic moult --command-config', login)).toMatch(/exit 1$/m);
     expect(await administer('TopicCommand --list')).toMatch(/^moult$/m);
-
-    // Without the denials, the cluster is like one that an older Moult created.
-    const remove = 'AclCommand --remove --force --deny-principal User:app';
-    await administer(`${remove} --operation All --topic moult`);
-    await administer(`${remove} --operation AlterConfigs --topic '*'`);
-    expect(await cluster.addMissingProtections()).toEqual([
-      ['missing', 'present'],
-      ['missing', 'present'],
-    ]);
   },
 );
 
@@ -230,7 +215,7 @@ test('an upgraded cluster is finalized, and keeps its minimum of in-sync replica
   expect(await administer('FeatureCommand describe')).toMatch(
     /metadata\.version.*FinalizedVersionLevel: 4\.1/,
   );
-  expect(await administer('TopicCommand --describe --topic orders')).toContain('min.insync.replicas=3');
+  expect(await administer('TopicCommand --describe --topic shop.orders')).toContain('min.insync.replicas=3');
   await administer(
     'ConfigCommand --alter --entity-type brokers --entity-default --add-config min.insync.replicas=2',
   );

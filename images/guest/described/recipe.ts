@@ -36,6 +36,8 @@ interface Creation {
   readonly secrets?: readonly string[];
   readonly certificates?: boolean;
   readonly usesNodeRole?: boolean;
+  readonly login?: { readonly password: string };
+  readonly applications?: { readonly issue: string; readonly revoke: string; readonly list: string };
   readonly reservedSettings?: readonly string[];
   readonly rejoin?: { readonly remove?: string; readonly prepare?: string; readonly finish?: string };
 }
@@ -73,6 +75,7 @@ export function buildRecipe(
     generated_secrets: secrets.join(' '),
     has_certificates: certificates ? 'yes' : 'no',
     can_rejoin: rejoin === undefined ? 'no' : 'yes',
+    ...listLoginVariables(create),
   };
   return {
     debian: String(findDebian(create, version)),
@@ -93,6 +96,11 @@ export function buildRecipe(
   };
 }
 
+/** Only a description with `applications` can lose its shared login. The recipes of all others must not change. */
+function listLoginVariables({ login, applications }: Creation): Readonly<Record<string, string>> {
+  return login === undefined || applications === undefined ? {} : { shared_secret: login.password };
+}
+
 function listScripts({
   install,
   test,
@@ -101,6 +109,7 @@ function listScripts({
   start,
   initialize,
   rejoin = {},
+  applications,
 }: Creation): Recipe {
   const scripts = {
     install,
@@ -112,6 +121,9 @@ function listScripts({
     'rejoin.remove': rejoin.remove,
     'rejoin.prepare': rejoin.prepare,
     'rejoin.finish': rejoin.finish,
+    'applications.issue': applications?.issue,
+    'applications.revoke': applications?.revoke,
+    'applications.list': applications?.list,
   };
   return Object.fromEntries(
     Object.entries(scripts).flatMap(([key, text]) => (text === undefined ? [] : [[`create.${key}`, text]])),

@@ -146,3 +146,15 @@ test.each([
 test("a description that does not mention the node's role keeps its recorded recipe", () => {
   expect(imagesOf().recordRecipe?.('2.0.1')).not.toHaveProperty('nodeRole');
 });
+
+test('only a description with applications has their scripts, and names its shared secret', () => {
+  const login = { password: 'APP_PASSWORD' };
+  expect(imagesOf({ login }).recordRecipe?.('2.0.1')).toEqual(imagesOf().recordRecipe?.('2.0.1'));
+  const applications = { issue: 'add', revoke: 'remove', list: 'show' };
+  expect(imagesOf({ login, applications }).recordRecipe?.('2.0.1')).toMatchObject({
+    node: expect.stringContaining("shared_secret='APP_PASSWORD'") as unknown,
+    'create.applications.issue': 'add',
+    'create.applications.revoke': 'remove',
+    'create.applications.list': 'show',
+  });
+});

@@ -183,6 +183,32 @@ test('a healthy member is told which node rejoins, unless its image cannot rejoi
   ]);
 });
 
+const withLogins = {
+  'description.sh': `service=ledger data_pattern='log/*.db' generated_secrets=ADMIN_PASSWORD has_certificates=no can_rejoin=yes shared_secret=ADMIN_PASSWORD`,
+  'scripts/create.configure': 'ls "$MOULT_SECRETS"',
+};
+
+test.each([
+  ['an older cluster', { ...data, ...founded }, 'ADMIN_PASSWORD\n'],
+  ['an older cluster that rebuilds it', { ...founded, 'data/rejoin': '' }, 'ADMIN_PASSWORD\n'],
+  ['a new cluster', newCluster, ''],
+  ['a cluster that has ended it', { ...data, 'metadata.sh': guest.replace('0a1b', 'ended-0a1b') }, ''],
+])('a node of %s gets the shared password at every start, or at none', (_what, files, secrets) => {
+  const node = nodeWith({ ...withLogins, ...files });
+  for (let start = 0; start < 2; start += 1)
+    expect(node.run('prepare-node')).toMatchObject({ status: 0, stdout: secrets });
+});
+
+test("a login's script gets the password from standard input, and keeps its outputs and its exit code", () => {
+  const node = nodeWith({
+    ...data,
+    'scripts/create.applications.issue': 'echo "$MOULT_PASSWORD"; echo refused >&2; exit 3',
+    issue: '#!/bin/sh\nprintf 0a1b | /usr/lib/moult/run-script applications.issue',
+  });
+  node.run('prepare-node');
+  expect(node.run('issue')).toMatchObject({ status: 3, stdout: '0a1b\n', stderr: 'refused\n' });
+});
+
 test.each([...programs, 'install-service', '../install-guest.sh', '../test-node.sh'])(
   '%s follows the rules for scripts',
   (name) => {

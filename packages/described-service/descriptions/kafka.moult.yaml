@@ -181,6 +181,7 @@ create:
   files:
     kafka-admin: { file: kafka/kafka-admin.sh }
     kafka-tool: { file: kafka/kafka-tool.sh }
+    logins.py: { file: kafka/logins.py }
   install: { file: kafka/install.sh }
   test: { file: kafka/test.sh }
   ports: { peers: [9093, 9094], clients: [9092] }
@@ -188,27 +189,32 @@ create:
   certificates: true
   usesNodeRole: false
   secrets: [APP_PASSWORD, CLUSTER_SEED]
+  # Only clusters from before `applications` have this shared login.
   login: { user: app, password: APP_PASSWORD }
+  applications:
+    issue: exec /usr/lib/moult/files/logins.py issue
+    revoke: exec /usr/lib/moult/files/logins.py revoke
+    list: exec /usr/lib/moult/files/logins.py list
+    # The name of an application has no dot, so one default prefix never covers another.
+    defaultPrefix: '{name}.'
+    may: use the topics, groups and transactional IDs whose names begin with {prefix}
+    takesPolicy: true
   configure: { file: kafka/configure.sh }
   bootstrap: { file: kafka/bootstrap.sh }
   start: { file: kafka/start.sh }
-  # Applications may use every topic, group and transaction, but have no permission on the cluster itself.
-  # They can neither use Moult's topic nor change a topic's settings, which include min.insync.replicas.
-  initialize: |
-    kafka-admin AclCommand --add --deny-principal User:app --operation All --topic moult
-    kafka-admin AclCommand --add --deny-principal User:app --operation AlterConfigs --topic '*'
-    kafka-admin AclCommand --add --allow-principal User:app --operation All \
-      --topic '*' --group '*' --transactional-id '*'
+  # The shared login may use every topic, group and transaction. Its first clusters lack these two denials.
   protections:
     marker:
       test: |
-        acls=$(/usr/lib/moult/run-as "$MOULT_SERVICE" /usr/local/bin/kafka-admin AclCommand --list --topic moult)
+        acls=$(/usr/lib/moult/run-as "$MOULT_SERVICE" /usr/local/bin/kafka-admin AclCommand --list --topic moult --resource-pattern-type match)
+        echo "$acls" | grep -q 'principal=User:app,.*permissionType=ALLOW' || exit 0
         echo "$acls" | grep -q 'principal=User:app,.*operation=ALL, permissionType=DENY' || exit 3
       risk: applications can delete or change the topic "moult", which upgrades need
       command: sudo -u kafka kafka-admin AclCommand --add --deny-principal User:app --operation All --topic moult
     topic-settings: # An ACL that allows this operation by name is the operators' choice.
       test: |
         acls=$(/usr/lib/moult/run-as "$MOULT_SERVICE" /usr/local/bin/kafka-admin AclCommand --list --topic '*')
+        echo "$acls" | grep -q 'principal=User:app,.*permissionType=ALLOW' || exit 0
         echo "$acls" | grep -q 'principal=User:app,.*operation=ALTER_CONFIGS,' || exit 3
       risk: applications can change the settings of every topic, including min.insync.replicas
       command: sudo -u kafka kafka-admin AclCommand --add --deny-principal User:app --operation AlterConfigs --topic "*"

@@ -82,13 +82,15 @@ test('every key that a setting cannot replace is reserved', async () => {
   expect(keys.filter((key) => properties[key] !== 'own')).toEqual(keys.filter((key) => reserved.test(key)));
 });
 
-test("a new cluster denies applications Moult's topic and the topics' settings before it allows anything", () => {
-  expect(run(create?.initialize).stdout.split('\n')).toEqual([
-    'AclCommand --add --deny-principal User:app --operation All --topic moult',
-    'AclCommand --add --deny-principal User:app --operation AlterConfigs --topic *',
-    expect.stringContaining('--allow-principal User:app'),
-    '',
-  ]);
+test('a node accepts the shared login only while it has that password', async () => {
+  expect(await configure()).toMatchObject({
+    'sasl.enabled.mechanisms': 'SCRAM-SHA-512,PLAIN',
+    'listener.name.client.plain.sasl.jaas.config': expect.stringContaining(
+      'user_app="password-of-app";',
+    ) as unknown,
+  });
+  await rm(join(folder, 'APP_PASSWORD'));
+  expect(JSON.stringify(await configure())).not.toMatch(/plain/i);
 });
 
 test('a release without a dynamic quorum is refused before anything is installed', () => {

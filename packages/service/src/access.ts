@@ -24,6 +24,8 @@ export interface AccessWanted {
   readonly name: string;
   /** Prefix of the keys that the application may read and write. Null keeps its current prefix, or uses `NAME/` for a new application. */
   readonly prefix: string | null;
+  /** Replaces the default prefix of a described service. Unlike `prefix`, it is ignored if applications share one login. */
+  readonly defaultPrefix?: string;
   readonly days: number;
   /** Set if `days` was given explicitly. */
   readonly daysSaid?: true;
@@ -56,6 +58,8 @@ export interface AccessIssued {
   readonly addresses: readonly string[];
   /** Warnings about further access that the credentials give, one sentence each. */
   readonly cautions?: readonly string[];
+  /** The manual steps that may follow, in order. */
+  readonly steps?: readonly AccessStep[];
   /** Set if all applications get the same credentials, which therefore cannot be revoked for one of them. */
   readonly isShared?: true;
 }
@@ -99,6 +103,8 @@ export interface ApplicationLogin {
 export interface ApplicationLogins {
   /** An application's grant is the operator-only secret with this prefix and its name. The value must be no secret. */
   readonly grantPrefix: string;
+  /** Set if each `issue` creates one login that works without the earlier ones. It enables `access end NAME --earlier`. */
+  readonly areIndependent?: true;
   /** The value of `--prefix` that repeats a grant. Null if `AccessWanted.lostGrant` is enough for that. Pure. */
   readPrefix(grant: string): string | null;
   /** Lists the logins in the service's data. It is called only while members require authentication. */

@@ -1,7 +1,7 @@
 # Writes the configuration of a node that is both controller and broker.
 #
 #   port  listener    for                             authentication
-#   9092  CLIENT      applications                    TLS and SASL/PLAIN, as the user app
+#   9092  CLIENT      applications                    TLS and SASL/SCRAM; in an older cluster also SASL/PLAIN, as the user app
 #   9093  CONTROLLER  the metadata quorum             mutual TLS, as the super user node
 #   9094  INTERNAL    replication, and Moult's calls  mutual TLS, as the super user node
 
@@ -14,7 +14,15 @@ controllers=
 for address in $MOULT_MEMBERS; do
   controllers=${controllers:+$controllers,}$address:9093
 done
-read -r password <"$MOULT_SECRETS/APP_PASSWORD" || [ -n "$password" ]
+
+# A node has this password only while its cluster has the shared login.
+mechanisms=SCRAM-SHA-512
+shared_login=
+if [ -e "$MOULT_SECRETS/APP_PASSWORD" ]; then
+  read -r password <"$MOULT_SECRETS/APP_PASSWORD" || [ -n "$password" ]
+  mechanisms=$mechanisms,PLAIN
+  shared_login="listener.name.client.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required user_app=\"$password\";"
+fi
 
 tls="ssl.keystore.type=PEM
 ssl.keystore.location=$MOULT_SECRETS/node.pem
@@ -49,8 +57,9 @@ listener.name.internal.ssl.client.auth=required
 # The cluster's CA signs only the certificates of its nodes.
 ssl.principal.mapping.rules=RULE:^.*\$/node/
 
-sasl.enabled.mechanisms=PLAIN
-listener.name.client.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required user_app="$password";
+sasl.enabled.mechanisms=$mechanisms
+listener.name.client.scram-sha-512.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required;
+$shared_login
 authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
 super.users=User:node
 END

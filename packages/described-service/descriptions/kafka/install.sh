@@ -1,10 +1,10 @@
-# Installs Java, Kafka, and the client library of the rehearsal's workload.
+# Installs Java, Kafka, Python for logins.py, and the client library of the rehearsal's workload.
 case $MOULT_SERVICE_VERSION in
 [0-2].* | 3.[0-8].*) echo 'a created cluster needs Kafka 3.9 or newer, for its dynamic quorum' && exit 1 ;;
 esac
 
 mkdir -p /opt/kafka/libs /usr/share/man/man1
-apt-get -q install -y --no-install-recommends default-jre-headless python3-confluent-kafka
+apt-get -q install -y --no-install-recommends default-jre-headless python3 python3-confluent-kafka
 
 # Maven Central has only the jars, so no other script relies on Apache's bin folder.
 if [ "$MOULT_DOWNLOAD_KIND" = maven ]; then

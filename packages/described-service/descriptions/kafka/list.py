@@ -4,12 +4,13 @@ import os
 
 from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaError, KafkaException, TopicPartition
 
-TOPIC = "moult-rehearsal"
+TOPIC = os.environ["MOULT_KEY_PREFIX"] + "records"
 CONNECTION = {
     "bootstrap.servers": os.environ["MOULT_ADDRESSES"],
     "security.protocol": "SASL_SSL",
     "ssl.ca.location": os.environ["MOULT_CA_FILE"],
-    "sasl.mechanism": "PLAIN",
+    # A cluster that was created from an older image has only the shared login.
+    "sasl.mechanism": "PLAIN" if os.environ["MOULT_USER"] == "app" else "SCRAM-SHA-512",
     "sasl.username": os.environ["MOULT_USER"],
     "sasl.password": os.environ["MOULT_PASSWORD"],
 }

@@ -7,12 +7,13 @@ import threading
 from confluent_kafka import KafkaError, KafkaException, Message, Producer
 from confluent_kafka.admin import AdminClient, NewTopic
 
-TOPIC = "moult-rehearsal"
+TOPIC = os.environ["MOULT_KEY_PREFIX"] + "records"
 CONNECTION = {
     "bootstrap.servers": os.environ["MOULT_ADDRESSES"],
     "security.protocol": "SASL_SSL",
     "ssl.ca.location": os.environ["MOULT_CA_FILE"],
-    "sasl.mechanism": "PLAIN",
+    # A cluster that was created from an older image has only the shared login.
+    "sasl.mechanism": "PLAIN" if os.environ["MOULT_USER"] == "app" else "SCRAM-SHA-512",
     "sasl.username": os.environ["MOULT_USER"],
     "sasl.password": os.environ["MOULT_PASSWORD"],
 }

@@ -1,15 +1,33 @@
-import { readSecret } from '@moult/member-probe/internal';
 import { readAuthorityEnd } from '@moult/member-probe/internal/certificates';
-import type { AccessGrant, AccessRefused, ApplicationAccess, ClientSupport } from '@moult/service';
+import type { AccessRefused, ApplicationAccess, ClientSupport } from '@moult/service';
 import type { Creation } from '../format/creation.js';
+import { OwnLogins } from './own-logins.js';
 import { toStoredName } from './secret-names.js';
+import { isEndedPassword, issueSharedLogin, listSharedGrants } from './shared-login.js';
 
-/** An operator-only secret `application-NAME` records that this application has the shared login. */
-const grantPrefix = 'application-';
+/** Builds the capability `access`. Each application gets its own login if the description has `applications`, and else the shared one. */
+export function buildAccess(service: string, creation: Creation): ApplicationAccess {
+  const { applications } = creation;
+  if (applications === undefined) return buildSharedAccess(creation);
+  const own = new OwnLogins(service, creation, applications);
+  return {
+    isAsked: () => Promise.resolve(true),
+    enable: async (context) => {
+      await own.recordFounding(context);
+      return { kind: 'unchanged' };
+    },
+    neverExpires: true,
+    ...(applications.takesPolicy === true && { takesPolicy: true }),
+    logins: own.logins,
+    membersEnd: readAuthorityEnd,
+    list: (operators) => own.listGrants(operators),
+    issue: (context, wanted) => own.issue(context, wanted),
+    end: (context, name) => own.end(context, name),
+  };
+}
 
-/** Builds the capability `access`: every application gets the CA and the one login that the description names. */
-export function buildAccess(creation: Creation): ApplicationAccess {
-  const { login, certificates, ports } = creation;
+function buildSharedAccess(creation: Creation): ApplicationAccess {
+  const { login, ports } = creation;
   const hasNoLogin = refused('The description has no create.login, so Moult cannot require authentication.');
   return {
     isAsked: () => Promise.resolve(login !== undefined),
@@ -18,29 +36,11 @@ export function buildAccess(creation: Creation): ApplicationAccess {
     neverExpires: true,
     logins: 'shared',
     membersEnd: readAuthorityEnd,
-    list: async (operators) =>
-      (await operators.list())
-        .filter((name) => name.startsWith(grantPrefix))
-        .map((name) => grantOf(name.slice(grantPrefix.length))),
-    issue: async ({ reach, operators, description }, { name, prefix, daysSaid }) => {
-      if (prefix !== null || daysSaid === true)
-        return refused('--prefix and --days do not apply, because all applications share one login.');
-      const [port] = ports.clients ?? [];
-      if (port === undefined) return refused('The description lists no port under create.ports.clients.');
-      const files = {
-        ...(certificates === true && { 'ca.pem': await readSecret(reach, 'ca') }),
-        ...(login?.user !== undefined && { user: login.user }),
-        ...(login !== undefined && { password: await readSecret(reach, toStoredName(login.password)) }),
-      };
-      await operators.replace(grantPrefix + name, 'shared');
-      return {
-        kind: 'issued',
-        grant: grantOf(name),
-        files,
-        addresses: description.nodes.map(({ serviceAddress }) => `${serviceAddress}:${String(port)}`),
-        isShared: true,
-      };
-    },
+    list: listSharedGrants,
+    issue: async (context, wanted) =>
+      ports.clients?.[0] === undefined
+        ? refused('The description lists no port under create.ports.clients.')
+        : issueSharedLogin(creation, context, wanted),
     end: () =>
       Promise.resolve(
         refused(
@@ -55,25 +55,25 @@ export function buildClient({ login, certificates }: Creation, port: number): Cl
   return {
     port,
     addresses: 'each',
-    settings: (addresses, secrets) => ({
-      variables: {
-        MOULT_ADDRESSES: addresses.join(','),
-        ...(certificates === true && { MOULT_CA_FILE: { file: 'ca.pem', as: 'path' } }),
-        ...(login?.user !== undefined && { MOULT_USER: login.user }),
-        ...(login !== undefined && { MOULT_PASSWORD: { file: 'password', as: 'text' } }),
-      },
-      files: {
-        ...(certificates === true && { 'ca.pem': secrets.get('ca') ?? '' }),
-        ...(login !== undefined && { password: secrets.get(toStoredName(login.password)) ?? '' }),
-      },
-    }),
+    settings: (addresses, secrets) => {
+      const password = login === undefined ? '' : (secrets.get(toStoredName(login.password)) ?? '');
+      const shared = isEndedPassword(password) ? undefined : login;
+      return {
+        variables: {
+          MOULT_ADDRESSES: addresses.join(','),
+          ...(certificates === true && { MOULT_CA_FILE: { file: 'ca.pem', as: 'path' } }),
+          ...(shared?.user !== undefined && { MOULT_USER: shared.user }),
+          ...(shared !== undefined && { MOULT_PASSWORD: { file: 'password', as: 'text' } }),
+        },
+        files: {
+          ...(certificates === true && { 'ca.pem': secrets.get('ca') ?? '' }),
+          ...(shared !== undefined && { password }),
+        },
+      };
+    },
     example: 'printenv MOULT_ADDRESSES',
     served: { port, authority: 'ca', buildConnectionString: (addresses) => addresses.join(',') },
   };
-}
-
-function grantOf(name: string): AccessGrant {
-  return { name, may: 'use the login that all applications share', ends: null };
 }
 
 function refused(because: string): AccessRefused {

@@ -34,7 +34,7 @@ export function buildCreationCapabilities(
       warnings: listWarnings(file, create, listUsedSecrets(description)),
       ...(rotation !== undefined && { certificates: createExpirySupport(rotation, name) }),
     },
-    access: buildAccess(create),
+    access: buildAccess(name, create),
     ...(clientPort !== undefined && { client: buildClient(create, clientPort) }),
     ...(rotation !== undefined && { rotations: { default: rotation } }),
     ...(rejoin !== undefined && { rebuild: buildRebuild(name, rejoin, listOnlyCopies) }),

@@ -9,6 +9,12 @@ export const unfinishedFile = '/run/moult-service/unfinished';
 /** The program that runs one of the image's scripts, by its key under `create`. */
 export const runScriptProgram = '/usr/lib/moult/run-script';
 
+/** The image's scripts, each named `create.KEY`. */
+export const scriptFolder = '/usr/lib/moult/scripts';
+
+/** The mount point of the data volume. */
+export const volumeFolder = '/var/lib/moult/data';
+
 /** Marker files at the top of the data volume. */
 export const markers = {
   /** The member has had data, so an empty data directory is refused. */
@@ -19,4 +25,6 @@ export const markers = {
   prepared: 'prepared',
   /** Names the script that must still succeed after the start. */
   pending: 'pending',
+  /** An image with `create.applications` has founded the cluster, which therefore has no shared login. */
+  withoutSharedLogin: 'without-shared-login',
 } as const;

@@ -48,7 +48,7 @@ export function createSecretGenerator(service: string, creation: Creation): Prov
 }
 
 /** 128 bits in hexadecimal digits, which need no quoting in any configuration file. */
-function generateSecret(): string {
+export function generateSecret(): string {
   return randomBytes(16).toString('hex');
 }
 

@@ -1,10 +1,11 @@
 import type { Creation } from './creation.js';
 import type { Description } from './description.js';
-import { placeholdersIn } from './placeholders.js';
+import { listUsedSecrets, placeholdersIn } from './placeholders.js';
 import type { Problem } from './references.js';
 
 /** Checks how the key `create` refers to itself and to the rest of a description. Pure. */
-export function creationProblems({ create, leader, companions, server }: Description): readonly Problem[] {
+export function creationProblems(description: Description): readonly Problem[] {
+  const { create, leader, companions, server } = description;
   if (create === undefined) return [];
   const { defaultVersion, download, versions = {}, https, certificates, backup } = create;
   const rules: readonly (readonly [key: string, message: string, isBroken: boolean])[] = [
@@ -30,6 +31,7 @@ export function creationProblems({ create, leader, companions, server }: Descrip
   return [
     ...rules.flatMap(([key, message, isBroken]) => (isBroken ? { at: key.split('.'), message } : [])),
     ...secretProblems(create),
+    ...applicationProblems(create, listUsedSecrets(description)),
     ...downloadProblems(create),
     ...jarProblems(create),
   ];
@@ -43,6 +45,22 @@ function secretProblems({ secrets = [], login, backup }: Creation): readonly Pro
   return used
     .filter(({ name }) => !secrets.includes(name))
     .map(({ at, name }) => ({ at, message: `${name} is not listed under create.secrets` }));
+}
+
+function applicationProblems(
+  { applications, login, ports }: Creation,
+  usedSecrets: readonly string[],
+): readonly Problem[] {
+  if (applications === undefined) return [];
+  const withoutPort = { at: ['create', 'applications'], message: 'needs a port under create.ports.clients' };
+  const usedByCalls = {
+    at: ['create', 'login', 'password'],
+    message: 'must not be a secret that calls use, because with create.applications the shared login can end',
+  };
+  return [
+    ...(ports.clients?.[0] === undefined ? [withoutPort] : []),
+    ...(login !== undefined && usedSecrets.includes(login.password) ? [usedByCalls] : []),
+  ];
 }
 
 function jarProblems({ versions = {} }: Creation): readonly Problem[] {

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { type Applications, applicationsSchema } from './creation-applications.js';
 import { durationUpTo, port, script } from './values.js';
 
 /** The file that one version is installed from, pinned by its checksum. */
@@ -66,6 +67,7 @@ export interface Creation {
   readonly usesNodeRole?: boolean;
   readonly protections?: Readonly<Record<string, Protection>>;
   readonly login?: { readonly user?: string; readonly password: string };
+  readonly applications?: Applications;
   readonly reservedSettings?: readonly string[];
   readonly allNodesVote?: boolean;
   readonly log?: LogTexts;
@@ -213,7 +215,10 @@ export const creationSchema: z.ZodType<Creation> = z.strictObject({
       password: secret.describe('One of `secrets`.'),
     })
     .exactOptional()
-    .describe('The login that `access issue` gives to applications.'),
+    .describe('The login that `access issue` gives to all applications.'),
+  applications: applicationsSchema
+    .exactOptional()
+    .describe('Gives each application its own login. Only older clusters then have `login`.'),
   reservedSettings: z
     .array(z.string().regex(/^[\w.*-]+$/, 'must be the name of a setting, in which * matches any text'))
     .exactOptional()

@@ -229,7 +229,8 @@ export interface Cluster extends AsyncDisposable {
     options?: CommandOptions & { readonly prefix?: string; readonly policy?: string; readonly days?: number },
   ): Promise<IssuedAccess>;
   listAccess(options?: CommandOptions): Promise<readonly AccessGrant[]>;
-  revokeAccess(application: string, options?: CommandOptions): Promise<void>;
+  /** With `earlier`, the application keeps its newest login. */
+  revokeAccess(application: string, options?: CommandOptions & { readonly earlier?: boolean }): Promise<void>;
   enableAuthentication(options?: CommandOptions): Promise<void>;
   renewCertificates(
     mode?: RenewalMode,

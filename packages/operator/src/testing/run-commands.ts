@@ -38,6 +38,8 @@ export function manageAccess(
   request: AccessRequest,
   confirm: Confirm,
 ): Promise<AccessResult> {
+  if (request.does === 'end-earlier')
+    return runCommand(accessCommand, session, { what: ['end', request.name], earlier: true }, confirm);
   if (request.does !== 'issue')
     return runCommand(
       accessCommand,

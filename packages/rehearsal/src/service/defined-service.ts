@@ -17,7 +17,7 @@ import { withLocalSettings } from '../load/local-settings.js';
 import { requireLoad } from '../load/require-load.js';
 import type { RehearsedService, VersionRehearsal } from '../rehearsed-service.js';
 import { rehearsals } from './built-in.js';
-import { issueAccess, issueSharedAccess } from './issue-access.js';
+import { issueAccess, issueScriptAccess } from './issue-access.js';
 import { breakService } from './never-healthy.js';
 
 /** The old and new cluster definitions as a rehearsal runs them, and the engine's settings. */
@@ -122,7 +122,7 @@ async function loadClients(
 > {
   const { scriptedWorkload: scripted } = service;
   if (scripted !== undefined)
-    return { ...scripted, scripted, ...(scripted.scripts !== undefined && { admit: issueSharedAccess }) };
+    return { ...scripted, scripted, ...(scripted.scripts !== undefined && { admit: issueScriptAccess }) };
   const { prepare, ...workload } = await requireCapability(service, 'workload')();
   if (prepare !== undefined) return { ...workload, admit: (_, connection) => prepare(connection) };
   // Clients need credentials only if the starting definition has authentication, because an upgrade does not enable it.

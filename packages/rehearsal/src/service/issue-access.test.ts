@@ -1,9 +1,10 @@
 import type { ClusterSession } from '@moult/operator/internal';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { deriveScriptPrefix } from '../workload/script-prefix.js';
 import * as commands from './execute-command.js';
-import { issueAccess, issueSharedAccess } from './issue-access.js';
+import { issueAccess, issueScriptAccess } from './issue-access.js';
 
-test.each([issueAccess, issueSharedAccess])(
+test.each([issueAccess, issueScriptAccess])(
   '%o asks for no lifetime, which most services refuse',
   async (issue) => {
     const execute = vi.spyOn(commands, 'executeOnRelease').mockResolvedValue({ files: { password: 'a' } });
@@ -12,3 +13,11 @@ test.each([issueAccess, issueSharedAccess])(
     expect(execute.mock.calls[0]?.[1]).not.toHaveProperty('days');
   },
 );
+
+test("a workload's scripts get a login for their keys, without the prefix that a shared login would refuse", async () => {
+  const execute = vi.spyOn(commands, 'executeOnRelease').mockResolvedValue({ files: {} });
+  onTestFinished(() => execute.mockRestore());
+  await issueScriptAccess({ config: { environment: 'test' } } as ClusterSession);
+  expect(execute.mock.calls[0]?.[1]).toMatchObject({ defaultPrefix: deriveScriptPrefix('test') });
+  expect(execute.mock.calls[0]?.[1]).not.toHaveProperty('prefix');
+});

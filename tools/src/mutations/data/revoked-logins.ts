@@ -1,4 +1,5 @@
 import type { DataInvariant } from '../mutation.js';
+import { describedLoginCallSites, describedLoginRules } from './described-logins.js';
 
 const operator = 'packages/operator/src';
 const loginTests = `${operator}/provisioned/logins/restored-logins.test.ts`;
@@ -8,6 +9,7 @@ export const revokedLoginInvariants: readonly DataInvariant[] = [
   {
     id: 'revoked-logins',
     rules: [
+      ...describedLoginRules,
       {
         rule: 'a recorded login is revoked again',
         file: `${operator}/provisioned/logins/decide-logins.ts`,
@@ -87,6 +89,7 @@ export const revokedLoginInvariants: readonly DataInvariant[] = [
       },
     ],
     callSites: [
+      ...describedLoginCallSites,
       {
         rule: 'an idle command completes a killed rollback',
         file: `${operator}/rollout/upgrade.ts`,

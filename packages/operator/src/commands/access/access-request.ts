@@ -6,7 +6,7 @@ type Delivery = 'folder' | 'result';
 /** A parsed `access` request. */
 export type AccessRequest =
   | { readonly does: 'list' | 'enable' }
-  | { readonly does: 'end'; readonly name: string }
+  | { readonly does: 'end' | 'end-earlier'; readonly name: string }
   | {
       readonly does: 'issue';
       readonly wanted: AccessWanted;
@@ -18,6 +18,10 @@ export type AccessRequest =
 /** The raw options of `access`. */
 export interface AccessOptions {
   readonly prefix?: string | undefined;
+  /** The prefix of a new application, if the cluster has logins for single applications. */
+  readonly defaultPrefix?: string | undefined;
+  /** Makes `end` keep the application's newest login. */
+  readonly earlier?: boolean | undefined;
   /** The text of the application's own rules. */
   readonly policy?: string | undefined;
   readonly days?: number | undefined;
@@ -34,13 +38,18 @@ const mostDays = 365;
 /** Parses the arguments of `access`. Throws {@link CommandFailed} (1) if they are invalid. Pure. */
 export function accessRequest(words: readonly string[], options: AccessOptions): AccessRequest {
   const [does = '', ...names] = words;
+  if (options.earlier === true && does !== 'end')
+    throw CommandFailed.ofInput('--earlier: applies only to access end NAME.');
   switch (does) {
     case 'list':
     case 'enable':
       refuseMore(does, names);
       return { does };
     case 'end':
-      return { does, name: requireName(nameIn(does, names)) };
+      return {
+        does: options.earlier === true ? 'end-earlier' : 'end',
+        name: requireName(nameIn(does, names)),
+      };
     case 'issue':
       return createIssueRequest(nameIn(does, names), options);
     default:
@@ -54,12 +63,13 @@ function refuseMore(does: string, more: readonly string[]): void {
 
 function createIssueRequest(
   name: string,
-  { prefix, policy, days, out: folder, delivery = 'folder' }: AccessOptions,
+  { prefix, defaultPrefix, policy, days, out: folder, delivery = 'folder' }: AccessOptions,
 ): AccessRequest {
   const wanted = {
     name: requireName(name),
     prefix: prefix ?? null,
     days: daysOf(days),
+    ...(defaultPrefix !== undefined && { defaultPrefix }),
     ...(policy !== undefined && { policy }),
   };
   if (policy !== undefined && prefix !== undefined)

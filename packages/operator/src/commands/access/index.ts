@@ -23,7 +23,7 @@ export const accessCommand: Command<CommandRequest, AccessResult> = {
   options: [
     {
       flags: '--prefix <prefix>',
-      says: 'key prefix or database that the application may use; default: NAME/ or NAME',
+      says: 'key prefix or database that the application may use; default: NAME/, NAME. or NAME',
     },
     {
       flags: '--policy <file>',
@@ -38,6 +38,10 @@ export const accessCommand: Command<CommandRequest, AccessResult> = {
     {
       flags: '--out <folder>',
       says: 'folder to create for the credentials; default: ENVIRONMENT-CLUSTER-NAME, with a number if that exists',
+    },
+    {
+      flags: '--earlier',
+      says: "with end: keep the application's newest login, and revoke its earlier ones",
     },
     yesOption,
     { flags: '--json', says: 'print the result as JSON, including secrets, and write no files' },

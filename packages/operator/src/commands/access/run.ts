@@ -27,6 +27,7 @@ import { cautionLine } from '../../messages/plan-lines.js';
 import { openObservedCluster } from '../../provisioned/rollout/open-run.js';
 import { accessContext, openAllowedOperatorSecrets } from '../../provisioned/session/cluster-secrets.js';
 import { type AccessRequest, accessRequest } from './access-request.js';
+import { endEarlierLogins } from './end-earlier-logins.js';
 import { findFreeFolder, issueIntoNewFolder } from './credentials-folder.js';
 import { isPortOpen } from '../../provisioned/rollout/outputs.js';
 import { admitSession } from '../../provisioned/session/admit-session.js';
@@ -71,7 +72,9 @@ export async function runProvisioned(
   await using opened = await openObservedCluster(session, stack);
   const at = { session, given, place: accessContext(secretsOf(session), stack, opened.reach, session.now()) };
   if (request.does === 'issue') return await issue(at, request, confirm);
-  await (request.does === 'end' ? end(at, request.name) : enable(at, confirm));
+  if (request.does === 'end') await end(at, request.name);
+  else if (request.does === 'end-earlier') await endEarlierLogins(session, given, at.place, request.name);
+  else await enable(at, confirm);
   return undefined;
 }
 
@@ -108,6 +111,7 @@ async function issue(
       session.say(
         `the credentials do not expire; to revoke them: ${session.hints.other('access', `end ${name}`).text}`,
       );
+    saySteps(session, issued.steps);
     return issued;
   };
   if (delivery === 'folder') {

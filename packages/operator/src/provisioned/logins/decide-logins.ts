@@ -54,7 +54,11 @@ export function findLostApplications(
   const isLost = (application: string): boolean => {
     const last = findLastEntry(entries, application);
     const own = valid.filter((login) => login.application === application);
-    if (last?.kind === 'revoked') return false;
+    if (last?.kind === 'revoked') {
+      // A rotation revokes only the earlier logins.
+      const newest = listIssuedLogins(entries, application).at(-1);
+      return grants.has(application) && newest !== undefined && !own.some(({ id }) => id === newest);
+    }
     if (last?.kind !== 'issued') return grants.has(application) && own.length === 0;
     const isInUse = grants.has(application) || Date.parse(last.at) > since;
     return isInUse && !own.some(({ id }) => id === last.login);

@@ -54,8 +54,11 @@ export async function runProvisioned(
       readEc2Warnings(session.clients.ec2Reads, placed, session.hints),
       ...startProtectionChecks({ ...opened, session }, running),
     ];
-    const overrides = await (definition === null ? undefined : readAppliedOverrides(session, running));
-    const warnings = [...(await Promise.all(checks)).flat(), ...listOverrideWarnings(overrides)];
+    const [missing, overrides] = await Promise.all([
+      Promise.all(checks),
+      definition === null ? undefined : readAppliedOverrides(session, running),
+    ]);
+    const warnings = [...missing.flat(), ...listOverrideWarnings(overrides)];
     for (const warning of warnings) session.say(`warning: ${warning}`);
     session.say(formatNodeHints(session.hints));
     const monitoring = await (definition === null

@@ -103,9 +103,10 @@ test('status names a lagging broker, whose catching up outlasts the deadline', {
   await cluster.lab.root('kafka-3', 'systemctl stop kafka');
   await cluster.lab.root(
     'kafka-1',
-    `runuser -u kafka -- /usr/local/bin/kafka-tool ProducerPerformance --topic bulk --num-records 1500 --record-size 100000 \
-  --throughput -1 --producer.config /run/moult-service/config/client.properties 2>/dev/null`,
+    `systemd-run --uid kafka /usr/local/bin/kafka-tool ProducerPerformance --topic bulk --num-records 1500 --record-size 100000 \
+  --throughput -1 --producer.config /run/moult-service/config/client.properties`,
   );
+  await expect.poll(() => countRecords('bulk'), { timeout: 180_000 }).toBe(1_500);
   await cluster.lab.root('kafka-3', 'systemctl start kafka');
   await expect
     .poll(() => run('status dev'), { timeout: 120_000 })

@@ -77,29 +77,29 @@ afterCatchUp:
   elect-preferred-leaders: { program: kafka, run: [elect], when: has(node.broker), optional: true }
 
 data:
-  ask: { all: { program: kafka, run: [survey], as: pairs, shared: true, when: has(node.broker) } }
-  summary: all.summary
+  ask: { own: { program: kafka, run: [partitions], as: pairs, when: has(node.broker) } }
+  summary: own.summary
   checks:
     - name: offline-partitions
-      that: all.offline == ''
+      that: own.offline == ''
       otherwise: partitions are offline
-      show: all.offline
+      show: own.offline
       unavailable: true
     - name: under-min-isr-partitions
-      that: all.underMinimum == ''
+      that: own.underMinimum == ''
       otherwise: partitions reject writes with acks=all, because they are below min.insync.replicas
-      show: all.underMinimum
+      show: own.underMinimum
       unavailable: true
     - name: lagging-broker
-      that: "!('behind-' + node.id in all)"
+      that: own.lagging == ''
       otherwise: its replicas are not in sync
-      show: all['behind-' + node.id]
+      show: own.lagging
       perMember: true
-    - { name: reassignment, that: "all.moving == ''", otherwise: a reassignment is running, show: all.moving }
+    - { name: reassignment, that: "own.moving == ''", otherwise: a reassignment is running, show: own.moving }
     - name: leftover-throttle
-      that: all.throttled == ''
+      that: own.throttled == ''
       otherwise: topics have a replication throttle without a reassignment, which can keep a broker from catching up
-      show: all.throttled
+      show: own.throttled
 
 # Writes to the topic "moult" measure downtime. It has its own minimum, because with an inherited one of 3 it would block every broker.
 beforeRun:

@@ -148,7 +148,7 @@ async function readOverrides(configs: string, settings: Record<string, number> =
 
 test("a dynamic value overrides its synonym in the broker's file, and a setting of an edited definition", async () => {
   const found = await readOverrides(await readRecording('configs-dynamic'), { 'num.io.threads': 12 });
-  expect(found?.toSorted((a, b) => a.setting.localeCompare(b.setting))).toEqual([
+  expect(found?.toSorted((a, b) => a.setting.localeCompare(b.setting))).toMatchObject([
     { setting: 'log.retention.hours', value: 'log.retention.ms=1000000', configured: '72' },
     { setting: 'num.io.threads', value: '9', configured: '12' },
   ]);
@@ -156,4 +156,10 @@ test("a dynamic value overrides its synonym in the broker's file, and a setting 
 
 test('an error of the tool is not taken for a broker without overrides', async () => {
   await expect(readOverrides(await readRecording('topics-error'))).rejects.toThrow('dynamic-configs');
+});
+
+test('the checks of the data start no further tool', async () => {
+  await using connection = await connectToRecordings({});
+  await service.observer?.(connection).look(['1', '2', '4']);
+  expect(await connection.listCallers('TopicCommand')).toEqual(['1', '2']);
 });

@@ -7,10 +7,9 @@ case $call in
 node) describe_node ;;
 quorum) run_tool MetadataQuorumCommand --command-config describe --replication ;;
 features) run_tool FeatureCommand --command-config describe ;;
-partitions) classify_partitions ;;
+partitions) describe_partitions ;;
 partitions-without) list_needing_others "$1" ;;
 dynamic-configs) list_dynamic_configs ;;
-survey) survey_partitions ;;
 progress) measure_progress ;;
 elect) elect_preferred_leaders ;;
 only-copies) list_only_copies "$1" ;;

@@ -26,12 +26,20 @@ read_topics='
   /^Topic:/ { minimum = match($0, /[ ,]min.insync.replicas=/) ? int(substr($0, RSTART + RLENGTH)) : 1 }
 '
 
+# Starting a tool takes seconds, so one description of all topics serves both this broker's checks and those of the data.
+describe_partitions() {
+  local topics
+  topics=$(run_tool TopicCommand --command-config --describe) || { sed -n 1,3p <<<"$topics" && return 1; }
+  classify_partitions <<<"$topics"
+  survey_partitions <<<"$topics"
+}
+
 # Prints three lists about the partitions that have a replica on this broker:
 #   behind        partitions whose replica here is not in sync
 #   needed        partitions that cannot spare this broker now
 #   withoutSpare  topics that can never spare it, because they have no more replicas than min.insync.replicas
 classify_partitions() {
-  run_tool TopicCommand --command-config --describe | awk -F '\t' -v id="${node_id:?}" "$read_topics"'
+  awk -F '\t' -v id="${node_id:?}" "$read_topics"'
     field("Partition") == "" || !has(field("Replicas"), id) { next }
     {
       topic = field("Topic")
@@ -64,9 +72,9 @@ classify_partitions() {
 #   underMinimum  partitions that have lost in-sync replicas, and now have fewer than min.insync.replicas
 #   moving        partitions that are being reassigned
 #   throttled     topics with throttled replicas, of which no partition is being reassigned
-#   behind-ID     for each broker that has any, the partitions whose replica there is not in sync
+#   lagging       partitions whose replica on this broker is not in sync, unless a reassignment is adding it
 survey_partitions() {
-  run_tool TopicCommand --command-config --describe | awk -F '\t' "$read_topics"'
+  awk -F '\t' -v own_id="${node_id:?}" "$read_topics"'
     function end_topic(    line) {
       line = $0
       $0 = throttled_topic
@@ -91,7 +99,7 @@ survey_partitions() {
       for (i = split(field("Replicas"), ids, ","); i > 0; i--) {
         led[ids[i]] += 0
         if (has(field("Isr"), ids[i]) || has(adding, ids[i])) continue
-        add("behind-" ids[i])
+        if (ids[i] == own_id) add("lagging")
         lagging++
       }
       if (field("Leader") !~ /^[0-9]/) {
@@ -108,8 +116,8 @@ survey_partitions() {
       print_list("underMinimum")
       print_list("moving")
       print_list("throttled")
+      print_list("lagging")
       for (id in led) {
-        if (added["behind-" id]) print_list("behind-" id)
         for (i = ++brokers; i > 1 && sorted[i - 1] > id + 0; i--) sorted[i] = sorted[i - 1]
         sorted[i] = id + 0
       }

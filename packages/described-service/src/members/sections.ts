@@ -1,7 +1,7 @@
 import { reasonOf } from '@moult/member-probe/internal';
 import type { Description, Section } from '../format/description.js';
 import { type Answers, testCondition, valueAt } from '../format/expression.js';
-import { type Respondent, toAnswers } from './collect.js';
+import { applies, type Respondent, toAnswers } from './collect.js';
 import { addVersion, failedChecks, findDowntime } from './conclude.js';
 import { judgeData, reportUncheckedData } from './data-health.js';
 import type { MemberState } from './state.js';
@@ -22,8 +22,7 @@ export function judgeSection(
     );
   const answers = addVersion(description, toAnswers(respondent));
   const redact = (text: string): string => respondent.member.redact(text);
-  if (section === 'data' && description.data !== undefined)
-    return { data: judgeData(description.data, answers, respondent.member) };
+  if (section === 'data') return judgeDataSection(description, answers, respondent);
   if ('done' in given) {
     const result = testCondition(answers, given.done);
     return {
@@ -43,6 +42,18 @@ export function judgeSection(
     ...('downtime' in given && { downtime: items.map((one) => ({ ...one, name: redact(one.name) })) }),
     ...(blockers.length > 0 && { whyDowntimeUnknown: redact(blockers.join('; ')) }),
   };
+}
+
+/** A member that gets none of the calls about the data, such as one that stores none, leaves the checks to the others. */
+function judgeDataSection(
+  { data }: Description,
+  answers: Answers,
+  respondent: Respondent,
+): Partial<MemberState> {
+  const calls = Object.values(data?.ask ?? {});
+  const isAsked =
+    calls.length === 0 || calls.some((call) => call.shared === true || applies(call, respondent));
+  return data !== undefined && isAsked ? { data: judgeData(data, answers, respondent.member) } : {};
 }
 
 function readLevels(

@@ -71,6 +71,7 @@ test.each([
   ['api_token', 'hunter2', 'hunter3'],
   ['archive_command', 'upload -p hunter2', 'true'],
   ['endpoint', 'none', 'https://hunter2@example.com'],
+  ['options', 'password=1234', ''],
   ['seed', `hunter${'2'.repeat(40)}`, ''],
 ])('neither value of %s is shown', async (setting, value, configured) => {
   const report = await read('cluster', { a: [{ setting, value, configured }] });
@@ -80,6 +81,7 @@ test.each([
 
 test.each([
   ['key_cache_size', '64MiB'],
+  ['retention.hours', 'retention.ms=1000'],
   ['default_keyspace_rf', '1'],
   ['compaction_throughput', '8MiB/s'],
   ['shared_preload_libraries', 'auto_explain, pg_stat_statements'],

@@ -50,6 +50,9 @@ const secretName = /passw|passphrase|pwd|secret|token|credential|jaas|key(?![a-z
 /** Up to 40 characters of numbers and words, or a rate. A command, a URL or a connection string, which may contain a secret, has other characters. */
 const plainValue = /^(?=.{0,40}$)[\w.+-]*(?:, ?[\w.+-]+)*(?:\/s)?$/;
 
+/** A number with the name under which it was set, because a setting can have synonyms with other units. */
+const namedNumber = /^[\w.-]{1,60}=-?\d{1,20}$/;
+
 /** Queries the members for the values that override the definition. Changes nothing, and never rejects. */
 export async function readOverrides(
   sources: readonly OverrideSource[],
@@ -150,7 +153,9 @@ type ShownOverride = Pick<OverrideReport['found'][number], 'configured' | 'setti
 
 /** Safety rule: a value is shown only if neither its setting's name nor its form suggests a secret. */
 function hideSecrets({ setting, value, configured }: SettingOverride): ShownOverride {
-  const isShown = !secretName.test(setting) && [value ?? '', configured].every((one) => plainValue.test(one));
+  const isPlain = (one: string): boolean =>
+    plainValue.test(one) || (namedNumber.test(one) && !secretName.test(one));
+  const isShown = !secretName.test(setting) && [value ?? '', configured].every(isPlain);
   return {
     setting: redactLog(setting),
     value: isShown ? value : null,

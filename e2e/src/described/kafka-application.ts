@@ -2,7 +2,7 @@ import type { Laboratory } from '@moult/laboratory';
 import { expect } from 'vitest';
 import type { KafkaLogin } from './kafka-access.js';
 
-/** Writes five records a second, and reads them in a consumer group. It prints a line for each result. */
+/** Writes two records a second, and reads them in a consumer group. It prints a line for each result. */
 const program = `
 import json, sys
 from confluent_kafka import Consumer, Producer
@@ -19,7 +19,7 @@ while True:
     except Exception as failure:
         say("write", failure.args[0])
     producer.poll(0)
-    for message in consumer.consume(100, 0.2):
+    for message in consumer.consume(100, 0.5):
         say("read", message.error())
 `;
 

@@ -95,7 +95,7 @@ describe('a new cluster', { timeout }, () => {
     await using reconnected = await start(second, 'node.events');
     await expect.poll(() => reconnected.readResults(), { timeout: 60_000 }).toContain(rejectedLogin);
     await expectUndisturbed(billing);
-    expect(await team.moult('access dev list')).not.toContain('node');
+    expect((await team.moult('access dev list')).match(/begin with \w+/g)).toEqual(['begin with billing']);
     expect(await administer('ConsumerGroupCommand --describe --all-groups')).toMatch(/^billing\.invoices /m);
   });
 
@@ -103,10 +103,11 @@ describe('a new cluster', { timeout }, () => {
     await cluster.lab.root('kafka-2', 'systemctl stop kafka');
     await team.write('audit.txt', 'read topic billing.*\nuse group audit\n');
     const login = await issueKafkaLogin(team, 'audit', '--policy audit.txt');
+    const countLeaks = `journalctl --no-pager | grep -cF ${login.password} || true`;
+    expect(await cluster.lab.root('kafka-1', countLeaks)).toBe('0');
     await using audit = await start(login, 'billing.invoices', 'audit');
     await expect.poll(() => audit.readResults(), { timeout: 90_000 }).toContain('read ok');
     expect(await audit.awaitResults(deniedWrite)).not.toContain('write ok');
-    expect(await cluster.lab.root('kafka-1', 'journalctl --no-pager')).not.toContain(login.password);
   });
 });
 

@@ -2,8 +2,10 @@ import { expect } from 'vitest';
 import type { TeamFolder } from '../own-cluster/team-folder.js';
 import { readExample } from './described-cluster.js';
 
-/** The description of the tutorial's service, and its file. */
-export const tutorial: string = await readExample('keystore');
+/** The description of the tutorial's service. */
+const tutorial = await readExample('keystore');
+
+/** The name of that description's file. */
 export const file = 'keystore.moult.yaml';
 
 /** Twice the tutorial's `electionTimeout` (ms). */

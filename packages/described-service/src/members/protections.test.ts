@@ -34,10 +34,18 @@ async function check(name: string, output: string, code = 0): Promise<readonly s
 const acl = (operation: string, type: string): string =>
   `\t(principal=User:app, host=*, operation=${operation}, permissionType=${type})`;
 
+const shared = acl('ALL', 'ALLOW');
+
 test.each([
-  ['an older cluster', acl('ALL', 'ALLOW'), 0, ['missing', 'missing']],
-  ['an upgraded cluster', acl('ALL', 'DENY'), 0, ['present', 'missing']],
-  ['a new cluster', `${acl('ALL', 'DENY')}\n${acl('ALTER_CONFIGS', 'DENY')}`, 0, ['present', 'present']],
+  ['an older cluster', shared, 0, ['missing', 'missing']],
+  ['an upgraded cluster', `${shared}\n${acl('ALL', 'DENY')}`, 0, ['present', 'missing']],
+  ['a cluster without the shared login', acl('ALL', 'DENY'), 0, ['present', 'present']],
+  [
+    'a protected cluster',
+    `${shared}\n${acl('ALL', 'DENY')}\n${acl('ALTER_CONFIGS', 'DENY')}`,
+    0,
+    ['present', 'present'],
+  ],
   ['a cluster that allows settings on purpose', acl('ALTER_CONFIGS', 'ALLOW'), 0, ['missing', 'present']],
   ['a cluster that times out', 'Error while executing ACL command', 1, ['unknown', 'unknown']],
 ])("Kafka's protections are judged by the ACLs of %s", async (_, output, code, states) => {

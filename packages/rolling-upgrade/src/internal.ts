@@ -57,7 +57,13 @@ export type { Ruling, DowngradeQuery } from './plan/service-rules.js';
 export type { Effect, Result } from './journal/effect.js';
 export { type Entry, entrySchema, type Fact } from './journal/fact.js';
 export type { Verdict } from './journal/verdict.js';
-export { type Halt, type HaltCause, haltCause, isMemberFailure } from './journal/halt.js';
+export {
+  type Halt,
+  type HaltCause,
+  haltCause,
+  isDescriptionMistake,
+  isMemberFailure,
+} from './journal/halt.js';
 export type { GateName } from './model/gate-name.js';
 export type { Wait } from './decide/decision.js';
 export { replay } from './journal/advance.js';

@@ -163,7 +163,7 @@ export function adoptedDeployment(session: AdoptedSession): Deployment {
             tools: [{ name: 'Node.js', version: process.versions.node }],
           }),
         ),
-      observe: () => observeAdopted(session),
+      observe: (maxObservations) => observeAdopted(session, maxObservations),
     },
   };
 }

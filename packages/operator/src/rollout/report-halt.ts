@@ -2,7 +2,9 @@ import type { RunRecord } from '@moult/aws/internal';
 import {
   type Entry,
   type Halt,
+  isDescriptionMistake,
   nothingYet,
+  type Observation,
   type Plan,
   replay,
   type RunEnd,
@@ -16,7 +18,7 @@ import type { Deployment, ManagedCluster, RepairAdvice } from './managed-cluster
 import { omitRollback } from './recovery-command.js';
 import { adviseStoppedRun } from './stopped-run-advice.js';
 
-/** Describes a halt with the members' current problems. `advice` is the command that follows from them, if there is any. */
+/** Describes a halt with the members' current problems. `advice` is the command that follows from them, if there is any. The report reuses the observation `after`. */
 export async function explainHalt(
   { runner, records }: Pick<ManagedCluster, 'records' | 'runner'>,
   deployment: Deployment,
@@ -25,12 +27,12 @@ export async function explainHalt(
     plan,
     end,
   }: { readonly run: string; readonly plan: Plan; readonly end: RunEnd & { kind: 'halted' } },
-): Promise<{ readonly stop: CommandStopped; readonly advice: Outcome | null }> {
+): Promise<{ readonly stop: CommandStopped; readonly advice: Outcome | null; readonly after?: Observation }> {
   const { hints, roleNames: roles } = runner;
   // The journal, the observation and the log only improve the advice, so the halt is described even if they cannot be read.
   const [entries, found, log = []] = await Promise.all([
     readEntries(records, run).catch(() => []),
-    observeCauses(deployment).catch(() => null),
+    observeCauses(deployment, end.halt).catch(() => null),
     deployment.quoteLog?.(end.halt).catch(() => []),
   ]);
   const progress = { ...replay(nothingYet, entries), plan, phase: end };
@@ -45,7 +47,7 @@ export async function explainHalt(
       ...(advice?.lines ?? []),
     ],
   };
-  return { stop: new CommandStopped('needs-operator', outcome), advice };
+  return { stop: new CommandStopped('needs-operator', outcome), advice, ...(found && { after: found.seen }) };
 }
 
 /** Gives the halts of a journal the commands that were printed, for the report. `advice` belongs to the last halt. Pure. */
@@ -71,7 +73,13 @@ function addAdvice(halt: Halt, { lines, next }: Outcome): Halt {
 
 async function observeCauses(
   deployment: Deployment,
-): Promise<{ readonly causes: readonly string[]; readonly repair: RepairAdvice }> {
-  const seen = await deployment.report.observe();
-  return { causes: describeCauses(seen), repair: (await deployment.adviseOnNodes(seen)).repair };
+  halt: Halt,
+): Promise<{
+  readonly seen: Observation;
+  readonly causes: readonly string[];
+  readonly repair: RepairAdvice;
+}> {
+  // The run has just confirmed such a mistake, so repeated observations would only delay its message.
+  const seen = await deployment.report.observe(isDescriptionMistake(halt) ? 1 : undefined);
+  return { seen, causes: describeCauses(seen), repair: (await deployment.adviseOnNodes(seen)).repair };
 }

@@ -1,5 +1,6 @@
 import {
   type Halt,
+  isDescriptionMistake,
   isMemberFailure,
   type Plan,
   type Progress,
@@ -74,7 +75,8 @@ function adviseWithHealthyMembers(
   { progress, halt, commands }: StoppedRun,
   { silentInstances = [] }: RepairAdvice,
 ): Outcome | null {
-  if (halt === null) return null;
+  // Members can be healthy although a check or a call of their description is wrong.
+  if (halt === null || isDescriptionMistake(halt)) return null;
   const isUnused = progress.subjects[halt.subject]?.stage === 'before';
   if (isUnused && halt.step === 'test-replacement' && silentInstances.length > 0)
     return { lines: [], ...formatCommands(hints, ['abort', 'resume']) };

@@ -1,5 +1,5 @@
 import { attemptOf, subjectOf } from '../journal/progress.js';
-import { confirmFailureMs, type MemberFailure } from '../model/failures.js';
+import type { MemberFailure } from '../model/failures.js';
 import { describeUnfit, listProblems } from '../model/list-problems.js';
 import { isPlannedChange } from '../plan/order.js';
 import type { Plan } from '../plan/plan.js';
@@ -9,13 +9,19 @@ import { expectedMembers, guestOf, moveOf, nodeSite, type Situation } from './si
 /** Stands in for the election timeout (ms) of a service that declares neither that nor the time of a query. */
 const usualQueryMs = 4_000;
 
+/** A path gets this much longer (ms) than two election timeouts. More would not leave the time to report it within 30 s. */
+const pathMarginMs = 10_000;
+
+/** The shortest silence (ms) that is blamed on a call. It spans several observations, and leaves the time to undo the call within 30 s. */
+const leastSilenceMs = 15_000;
+
 /**
  * The failures of members that all lack a value of their description. Safety rule: the members of a new cluster may lack a value until they
  * have found each other, so only two election timeouts without it show a mistake. Pure.
  */
 export function listUnfitMembers(situation: Situation): readonly MemberFailure[] {
   const { electionTimeoutMs, queryMs = usualQueryMs } = situation.plan.service;
-  const confirmMs = 2 * (electionTimeoutMs ?? queryMs) + confirmFailureMs;
+  const confirmMs = 2 * (electionTimeoutMs ?? queryMs) + pathMarginMs;
   const nodes = expectedMembers(situation);
   const unfit = findUnfitAnswer(situation, nodes) ?? findMissingPath(situation);
   if (unfit === undefined) return [];
@@ -88,7 +94,7 @@ export function findSilencedMember(situation: Situation, node: string): MemberFa
     node,
     kind: 'silenced',
     because: `${node}: it ${describeSilencing(here, call)}`,
-    confirmMs: Math.max(confirmFailureMs, 2 * (plan.service.queryMs ?? 0)),
+    confirmMs: Math.max(leastSilenceMs, 2 * (plan.service.queryMs ?? 0)),
     blocksOnly: 'safe-to-stop',
   };
 }

@@ -71,8 +71,8 @@ function isCuredByRun({ plan, progress, observation }: Situation, { node, kind }
 }
 
 /**
- * Safety rule: members that start together may restart until their peers exist. So a crash counts at once only if every peer answers or has
- * failed too. Beside a silent peer, only the exits count that follow the start of all peers.
+ * Safety rule: members that start together may restart until their peers exist, so a crash counts only once every peer answers or has failed
+ * too. A user's scripts are more likely to be wrong, so the exits of a described service also count once all its peers are started.
  */
 function omitEarlyCrashes(
   situation: Situation,
@@ -86,14 +86,14 @@ function omitEarlyCrashes(
       answerOf(observation, name, plan.settings.freshMs) !== null ||
       failures.some(({ node }) => node === name),
   );
-  if (isSettled) return failures;
-  const arePeersStarted = expectedMembers(situation).every(
-    (node) => exempt.has(node) || hasFinishedStart(situation, node),
-  );
+  const countsExits =
+    isDescribed(plan.service) &&
+    expectedMembers(situation).every((node) => exempt.has(node) || hasFinishedStart(situation, node));
   return failures.flatMap((failure) => {
     if (failure.kind !== 'crashing' && failure.kind !== 'stopped') return failure;
-    const exits = listOwnProblems(situation, failure.node).find((one) => 'restarts' in one)?.restarts;
-    return arePeersStarted && exits !== undefined ? { ...failure, exits } : [];
+    const count = listOwnProblems(situation, failure.node).find((one) => 'restarts' in one)?.restarts;
+    if (!countsExits || count === undefined) return isSettled ? failure : [];
+    return { ...failure, exits: { count, confirm: isSettled ? 'early' : 'with-time' } as const };
   });
 }
 

@@ -1,4 +1,4 @@
-import { type Halt, isMemberFailure, type NextCommand } from '../journal/halt.js';
+import { type Halt, isDescriptionMistake, isMemberFailure, type NextCommand } from '../journal/halt.js';
 import { guardFound } from '../journal/guard-left.js';
 import { subjectOf } from '../journal/progress.js';
 import { no, type Verdict } from '../journal/verdict.js';
@@ -44,7 +44,7 @@ export function haltForFailures(situation: Situation, waiting: Waiting): Halt | 
   const causes = failures.map((one) => no('member-health', one.because, { problem: one.kind }));
   const halt = haltFor(situation, { subject, step, because, evidence: [...causes, ...waiting.open] });
   // A run stops no member once its description has changed, and no member needs a repair.
-  if (failures.every(({ kind }) => kind === 'unfit-answer' || kind === 'silenced')) {
+  if (isDescriptionMistake(halt)) {
     const next = halt.next.map((one) =>
       one.command === 'abort' ? { ...one, when: one.when + toCorrect } : one,
     );

@@ -37,6 +37,14 @@ export function isMemberFailure({ evidence }: Pick<Halt, 'evidence'>): boolean {
   );
 }
 
+/** Whether a run has halted at a path or a call of a description, which only an edit of that file cures. */
+export function isDescriptionMistake({ evidence }: Pick<Halt, 'evidence'>): boolean {
+  return evidence.some(
+    ({ kind, evidence: { problem } }) =>
+      kind === 'no' && (problem === 'unfit-answer' || problem === 'silenced'),
+  );
+}
+
 /** Validates a {@link Halt} from a journal. */
 export const haltSchema: z.ZodType<Halt> = z.strictObject({
   subject: z.string(),

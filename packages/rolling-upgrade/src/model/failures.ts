@@ -12,8 +12,8 @@ export interface MemberFailure {
   readonly because: string;
   /** How long (ms) it must be observed. Default: {@link confirmFailureMs}. */
   readonly confirmMs?: number;
-  /** Present if only further exits confirm it: how often the service has exited so far. */
-  readonly exits?: number;
+  /** How often the service has exited so far. Three more exits confirm the failure: either before its time is over, or only with that time. */
+  readonly exits?: { readonly count: number; readonly confirm: 'early' | 'with-time' };
   /** Present if the only wait that it ends is that of its own node for this gate. */
   readonly blocksOnly?: GateName;
 }
@@ -103,15 +103,17 @@ export class FailureWatch {
   #findOnset(at: number, { node, confirmMs = confirmFailureMs, exits }: MemberFailure): Onset {
     const known = this.#onsets.get(node);
     return known?.confirmMs === confirmMs
-      ? { ...known, exits: known.exits ?? exits }
-      : { at, confirmMs, exits };
+      ? { ...known, exits: known.exits ?? exits?.count }
+      : { at, confirmMs, exits: exits?.count };
   }
 }
 
 function isConfirmed(at: number, { kind, exits }: MemberFailure, onset: Onset): boolean {
   if (kind === 'instance-terminated') return true;
-  const hasExitedEnough = exits === undefined || exits - (onset.exits ?? exits) >= confirmingExits;
-  return hasExitedEnough && at - onset.at >= onset.confirmMs;
+  const hasLasted = at - onset.at >= onset.confirmMs;
+  if (exits === undefined) return hasLasted;
+  const hasExitedEnough = exits.count - (onset.exits ?? exits.count) >= confirmingExits;
+  return exits.confirm === 'early' ? hasExitedEnough || hasLasted : hasExitedEnough && hasLasted;
 }
 
 /** Joins the causes of some failures. Pure. */

@@ -69,8 +69,8 @@ describe('a path without a value', () => {
   });
 
   test.each([
-    ['a long election', { electionTimeoutMs: 12_000 }, 3, 40_000],
-    ['a service with slow queries', { queryMs: 30_000 }, 3, 75_000],
+    ['a long election', { electionTimeoutMs: 12_000 }, 3, 30_000],
+    ['a service with slow queries', { queryMs: 30_000 }, 3, 65_000],
     ['some members', {}, 2, 120_000],
   ])('is outwaited for %s', async (_, traits, count, forMs) => {
     const change = replaceAnswers(forMs, (node) => Number(node.at(-1)) <= count && unfit);
@@ -79,7 +79,7 @@ describe('a path without a value', () => {
 
   test('gets its whole time after a crash', async () => {
     const crashing = { ...silent, problems: [{ kind: 'crashing', message: 'it fails' }] } as const;
-    const change = replaceAnswers(38_000, (_, ageMs) => (ageMs < 15_000 ? crashing : unfit));
+    const change = replaceAnswers(30_000, (_, ageMs) => (ageMs < 15_000 ? crashing : unfit));
     expect((await create(change)).end).toMatchObject({ outcome: 'done' });
   });
 
@@ -130,6 +130,8 @@ describe('a path without a value', () => {
 });
 
 describe('two members that keep exiting beside a silent one', () => {
+  const described = { descriptionDigest: 'digest' };
+
   function crash(forMs: number, everyMs: number, problems: readonly MemberProblem[] = []): Change {
     return replaceAnswers(forMs, (node, ageMs) => {
       const restarts = 50 + Math.floor(ageMs / everyMs);
@@ -139,7 +141,7 @@ describe('two members that keep exiting beside a silent one', () => {
   }
 
   test.each([2_000, 60_000])('halt a creation after three exits, %i ms apart', async (everyMs) => {
-    const { end, tookMs } = await create(crash(Infinity, everyMs));
+    const { end, tookMs } = await create(crash(Infinity, everyMs), described);
     expect(end).toMatchObject(haltedFor('kv-2: it fails'));
     expect(tookMs - 3 * everyMs).toBeLessThan(30_000);
   });
@@ -149,7 +151,18 @@ describe('two members that keep exiting beside a silent one', () => {
     ['a short loop', crash(15_000, 2_000)],
     ['a peer that is starting', crash(170_000, 2_000, [{ kind: 'catching-up', message: 'it is starting' }])],
   ])('are outwaited after %s', async (_, change) => {
-    expect((await create(change)).end).toMatchObject({ outcome: 'done' });
+    expect((await create(change, described)).end).toMatchObject({ outcome: 'done' });
+  });
+
+  test('are outwaited in a built-in service', async () => {
+    expect((await create(crash(170_000, 2_000))).end).toMatchObject({ outcome: 'done' });
+  });
+
+  test('halt a creation at their third exit if that peer has failed too', async () => {
+    const change = crash(Infinity, 2_000, [{ kind: 'crashing', message: 'it fails' }]);
+    const { end, tookMs } = await create(change, described);
+    expect(end).toMatchObject(haltedFor('kv-2: it fails'));
+    expect(tookMs).toBeLessThan(12_000);
   });
 });
 
@@ -194,7 +207,7 @@ describe('a drain', () => {
   });
 
   test.each([
-    ['a short silence', 15_000, {}, true],
+    ['a short silence', 10_000, {}, true],
     ['one slow query', 25_000, { queryMs: 15_000 }, true],
     ['an unreachable instance', 50_000, {}, false],
   ])('may be followed by %s', async (_, forMs, traits, isReachable) => {

@@ -70,7 +70,12 @@ export const waitInvariants: readonly DataInvariant[] = [
         'confirmingExits = 2',
         'are outwaited',
       ),
-      ofMistakes('decide/failed-members')('peers may be starting', 'arePeersStarted &&', '', 'are outwaited'),
+      ofMistakes('decide/failed-members')(
+        'peers may be starting',
+        'hasFinishedStart(situation, node))',
+        'true)',
+        'are outwaited',
+      ),
       paths('a start excuses a path', '&& !isExplained(description, respondent)', '', 'no path is blamed'),
       paths(
         'an empty list is a value',

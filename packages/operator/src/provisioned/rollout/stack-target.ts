@@ -221,7 +221,7 @@ export function createStackDeployment(session: CommandSession, stack: RunStack):
           command: hints.again.text,
           tools: [...(await readToolVersions({ folder, cloud })), release.package],
         }),
-      observe: () => observeStack(session, description),
+      observe: (maxObservations) => observeStack(session, description, maxObservations),
     },
   };
 }

@@ -36,7 +36,8 @@ export interface ReportSource {
   /** The release and the image that were deployed before this command. The nodes may not have run them. */
   from(plan: Plan): { readonly release: string | null; readonly imageId: string | null };
   environment(): Promise<Environment>;
-  observe(): Promise<Observation>;
+  /** Observes the nodes. It tries again until each unhealthy member has failed `maxObservations` times. Default: a few times. */
+  observe(maxObservations?: number): Promise<Observation>;
 }
 
 /** A run and its observations, at the point where the current command ended. */

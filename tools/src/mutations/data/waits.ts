@@ -83,6 +83,18 @@ export const waitInvariants: readonly DataInvariant[] = [
         'false',
         'no path is blamed',
       ),
+      ofMistakes('decide/failed-members')(
+        'only described services count exits',
+        'isDescribed(plan.service) && expectedMembers',
+        'expectedMembers',
+        'in a built-in service',
+      ),
+      target(`${operator}/rollout/stopped-run-advice.ts`, `${operator}/rollout/stopped-run-advice`)(
+        'healthy members cure no description',
+        '|| isDescriptionMistake(halt)',
+        '',
+        'change the advice',
+      ),
       paths('rows are alternatives', 'rows.includes(undefined)', 'first === undefined', 'no path is blamed'),
       paths(
         'a false check excuses a path',

@@ -38,9 +38,9 @@ function administer(words: string): Promise<string> {
   return cluster.lab.root('kafka-1', `runuser -u kafka -- /usr/local/bin/kafka-admin ${words} 2>/dev/null`);
 }
 
-async function run(line: string): Promise<string> {
+async function run(line: string, exitCode = 0): Promise<string> {
   const began = performance.now();
-  const said = await team.moult(line);
+  const said = await team.moult(line, exitCode);
   process.stdout.write(`moult ${line} (${((performance.now() - began) / 1_000).toFixed(1)} s)\n${said}\n`);
   return said;
 }
@@ -60,7 +60,7 @@ test(
     await using traffic = await startKafkaTraffic(cluster, { folder: 'orders', topic: 'orders' });
     await team.edit(before, after);
     await cluster.build();
-    await run('plan dev');
+    expect(await run('plan dev', 2)).toMatch(/one node out at a time, for about \d+ s/);
     const said = await run('apply dev --yes');
     const counted = await traffic.finish();
     process.stdout.write(`measured: ${JSON.stringify(counted)}\n`);
@@ -103,20 +103,21 @@ test('status names a lagging broker, whose catching up outlasts the deadline', {
   await cluster.lab.root('kafka-3', 'systemctl stop kafka');
   await cluster.lab.root(
     'kafka-1',
-    `systemd-run --uid kafka /usr/local/bin/kafka-tool ProducerPerformance --topic bulk --num-records 1500 --record-size 100000 \
+    `systemd-run --uid kafka /usr/local/bin/kafka-tool ProducerPerformance --topic bulk --num-records 2000 --record-size 100000 \
   --throughput -1 --producer.config /run/moult-service/config/client.properties`,
   );
-  await expect.poll(() => countRecords('bulk'), { timeout: 180_000 }).toBe(1_500);
+  await expect.poll(() => countRecords('bulk'), { timeout: 180_000 }).toBe(2_000);
   await cluster.lab.root('kafka-3', 'systemctl start kafka');
   await expect
     .poll(() => run('status dev'), { timeout: 120_000 })
     .toMatch(/3 of 3 members are healthy[^]*warning: kafka-3: its replicas are not in sync: bulk-0$/m);
   expect(await run('status dev')).toMatch(/ 1 under-replicated[^]*replication throttle.*: bulk$/m);
 
-  // The copy takes about 150 s.
   await team.edit('pollMs: 500', 'pollMs: 500, deadlinesMs: { prove: 60_000 }');
   await throttle(1_000_000);
-  expect(await run('replace dev kafka-3 --yes')).toContain('MiB to copy');
+  const [, mebibytes] = /(\d+) MiB to copy/.exec(await run('replace dev kafka-3 --yes')) ?? [];
+  // At a megabyte a second, the copy has taken longer than the deadline.
+  expect(Number(mebibytes)).toBeGreaterThan(70);
   expect(await run('status dev')).toContain(' 0 under-replicated');
   await administer('TopicCommand --delete --topic bulk');
 });

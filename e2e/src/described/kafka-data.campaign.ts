@@ -113,9 +113,9 @@ test('status names a lagging broker, whose catching up outlasts the deadline', {
     .toMatch(/3 of 3 members are healthy[^]*warning: kafka-3: its replicas are not in sync: bulk-0$/m);
   expect(await run('status dev')).toMatch(/ 1 under-replicated[^]*replication throttle.*: bulk$/m);
 
-  await team.edit('pollMs: 500', 'pollMs: 500, deadlinesMs: { prove: 60_000 }');
   await throttle(1_000_000);
-  const [, mebibytes] = /(\d+) MiB to copy/.exec(await run('replace dev kafka-3 --yes')) ?? [];
+  const said = await run('replace dev kafka-3 --yes --settings {"deadlinesMs":{"prove":60000}}');
+  const [, mebibytes] = /(\d+) MiB to copy/.exec(said) ?? [];
   // At a megabyte a second, the copy has taken longer than the deadline.
   expect(Number(mebibytes)).toBeGreaterThan(70);
   expect(await run('status dev')).toContain(' 0 under-replicated');

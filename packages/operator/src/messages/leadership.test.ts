@@ -1,6 +1,6 @@
 import type { ObservedMember, ObservedService } from '@moult/rolling-upgrade/internal';
 import { expect, test } from 'vitest';
-import { leadershipLine, leadershipOf } from './leadership.js';
+import { formatHeadline, leadershipLine, leadershipOf } from './leadership.js';
 
 const member = (node: string, term: number, leader: string | null): ObservedMember => ({
   node,
@@ -58,4 +58,20 @@ test('members that do not answer are not called unhealthy, and their return is n
   const [healthy, unknown] = [leadershipOf(seen(member('c', 4, 'c'))), leadershipOf(seen(silent))];
   expect(leadershipLine(healthy, unknown)).toBe('no member answers');
   expect(leadershipLine(unknown, healthy)).toMatch(/term 4$/);
+});
+
+test('the headline names the leader of members that report no term', () => {
+  const voters = ['kv-1', 'kv-2', 'kv-3'];
+  const answer = {
+    kind: 'answered',
+    healthy: true,
+    version: '1.0.0',
+    leader: 'kv-1',
+    voters,
+    sentinel: 'unread',
+  } as const;
+  const members = voters.map((node) => ({ node, at: 0, answer }));
+  expect(formatHeadline({ members, guard: { kind: 'not-needed' }, unsafe: [] })).toBe(
+    '3 of 3 are healthy voters, leader kv-1',
+  );
 });

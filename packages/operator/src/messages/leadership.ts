@@ -50,7 +50,9 @@ export function leadershipOf({ members, groups }: ObservedService): Leadership {
 export function formatHeadline(service: ObservedService): string | null {
   const leadership = leadershipOf(service);
   const doubt = describeDataDoubt(service);
-  if (doubt === undefined) return leadershipLine(null, leadership);
+  // A described service has a leader, but no terms.
+  if (doubt === undefined)
+    return leadership.leader === null ? leadershipLine(null, leadership) : electionLine(null, leadership);
   const { voters, members, leader } = leadership;
   const led = leader === null ? '' : `, leader ${leader}`;
   return `${doubt}; ${String(voters)} of ${String(members)} members are up${led}`;

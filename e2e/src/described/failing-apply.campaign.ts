@@ -35,9 +35,7 @@ beforeAll(async () => {
 });
 afterAll(() => team[Symbol.asyncDispose]());
 
-function readJournal(node: string): Promise<string> {
-  return cluster.lab.root(node, 'journalctl -u keystore --utc -o short-iso-precise');
-}
+const printJournal = 'journalctl -u keystore --utc -o short-iso-precise';
 
 /** The time of the current run's last fact of a kind in the step `before-stop`. */
 async function findPreparationTime(kind: 'effect-done' | 'step-started'): Promise<number> {
@@ -51,7 +49,8 @@ test('a path that fits no member halts the creation, and service check names it'
   const { said, haltedAt } = await runUntilHalt(team, apply, 3);
   const cause = `${file}: version: status.release has no value`;
   expect(said).toContain(cause);
-  const journals = await Promise.all(['keystore-1', 'keystore-2', 'keystore-3'].map(readJournal));
+  const nodes = ['keystore-1', 'keystore-2', 'keystore-3'];
+  const journals = await Promise.all(nodes.map((node) => cluster.lab.root(node, printJournal)));
   const answeringAt = findLoggedTime(journals, 'ready to serve client requests', 1);
   expectPromptHalt('apply, path', haltedAt - answeringAt - twoElectionsMs);
   expect(await team.moult('service check dev', 4)).toContain(cause);
@@ -93,9 +92,8 @@ test('a crash loop halts the upgrade, which quotes the log', async () => {
   await writeMistakes(team, wrongSetting);
   const { said, haltedAt } = await runUntilHalt(team, apply, 3);
   expect(said).toMatch(/the log of keystore-\d:[^]*not defined: -log-konsole[^]*moult\.yaml: create\.start/);
-  const [, node = ''] = /the log of (\S+):/.exec(said) ?? [];
-  // The run may halt before the third exit.
-  const findThirdExit = async () => findLoggedTime([await readJournal(node)], 'not defined', 3);
-  await expect.poll(findThirdExit, { timeout: 30_000 }).not.toBeNaN();
-  expectPromptHalt('apply, setting', haltedAt - (await findThirdExit()));
+  // The node still has its old instance too.
+  const [, instance = ''] = /Its replacement is (i-\w+)/.exec(said) ?? [];
+  const journal = await cluster.lab.rootOn(instance, printJournal);
+  expectPromptHalt('apply, setting', haltedAt - findLoggedTime([journal], 'not defined', 3));
 });

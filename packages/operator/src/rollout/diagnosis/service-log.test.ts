@@ -49,3 +49,15 @@ test('a quoted log has no secret, and is followed by the keys that start the ser
     'the server is started by kv.moult.yaml: create.start',
   ]);
 });
+
+test.each([5, 40])(
+  'a start of %i lines is quoted with its first one, although the next start has begun',
+  (count) => {
+    const usage = (process: string) =>
+      Array.from({ length: count }, (_, at) => `${process}: line ${String(at)}`);
+    const log = [...usage('kv[7]'), 'systemd[1]: Failed to start kv.service', ...usage('kv[8]').slice(0, 30)];
+    const suspect = { node: 'kv-1', cause: 'kv-1', hasExited: true };
+    const [, first, ...rest] = quoteLog(new Map([['kv-1', log.join('\n')]]), suspect, undefined);
+    expect([first, rest.at(-1)]).toEqual(['  kv[7]: line 0', `  kv[7]: line ${String(count - 1)}`]);
+  },
+);

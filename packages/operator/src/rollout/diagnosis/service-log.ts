@@ -88,12 +88,23 @@ export function quoteLog(
   if (lines === undefined) return advice;
   const [, error] = /: "([^"…]+)/.exec(cause) ?? [];
   const at = error === undefined ? -1 : lines.findLastIndex((line) => line.includes(error));
-  return [`the log of ${node}:`, ...selectLines(lines, at).map((line) => `  ${line}`), ...advice];
+  const quoted = at < 0 ? selectLastAttempt(lines, hasExited) : selectLines(lines, at);
+  return [`the log of ${node}:`, ...quoted.map((line) => `  ${line}`), ...advice];
+}
+
+/** The end of a log, or of the last start that systemd has seen fail. */
+function selectLastAttempt(lines: readonly string[], hasExited: boolean): readonly string[] {
+  const isFailure = (line = ''): boolean => /^systemd\[1\]: .*(Failed|exited)/.test(line);
+  const at = lines.findLastIndex(
+    (line, index) => !line.startsWith('systemd[') && isFailure(lines[index + 1]),
+  );
+  if (!hasExited || at < 0) return lines.slice(-quotedLines);
+  const own = selectLines(lines, at);
+  return own.length < quotedLines ? lines.slice(0, at + 1).slice(-quotedLines) : own;
 }
 
 /** A process whose last line stands in for an error may have named its cause first, as one that prints its usage does. */
 function selectLines(lines: readonly string[], at: number): readonly string[] {
-  if (at < 0) return lines.slice(-quotedLines);
   const [process] = /^\S+\[\d+\]: /.exec(lines[at] ?? '') ?? [];
   const isOwn = (line: string): boolean => process !== undefined && line.startsWith(process);
   if (lines.findLastIndex(isOwn) !== at)

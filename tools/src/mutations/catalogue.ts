@@ -11,6 +11,7 @@ import { cassandraDataRepairInvariants } from './data/cassandra-data-repairs.js'
 import { cassandraInvariants } from './data/cassandra.js';
 import { consulAgentInvariants } from './data/consul-agents.js';
 import { dataHealthInvariants } from './data/data-health.js';
+import { overrideInvariants } from './data/overrides.js';
 import { definitionInvariants } from './data/definitions.js';
 import { carriedFileInvariants } from './data/carried-files.js';
 import { openSearchInvariants } from './data/opensearch.js';
@@ -139,6 +140,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...failingMemberInvariants,
   ...kafkaInvariants,
   ...dataHealthInvariants,
+  ...overrideInvariants,
   ...isolationInvariants,
   ...roleInvariants,
   ...busyClusterInvariants,

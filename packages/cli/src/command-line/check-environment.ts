@@ -25,12 +25,12 @@ export async function findDescribedService(
   return described.length === 0 ? undefined : selectCluster(described, { cluster, environment }).service.name;
 }
 
-/** Runs `status` on an environment, with `service` in place of the service of that name, and returns its verdict on each node. */
-export async function readNodeStatus(
+/** Runs `status` on an environment, with `service` in place of the service of that name, and returns its result. */
+export async function readStatus(
   service: ServiceDefinition,
   { environment, options }: CheckedEnvironment,
   given: MoultInvocation,
-): Promise<StatusResult['nodes']> {
+): Promise<StatusResult> {
   const own = (await listClusters()).filter((one) => one.service.name === service.name);
   if (own.length === 0)
     throw CommandFailed.ofInput(`No moult.config.ts defines a cluster of ${service.name} here.`);
@@ -41,7 +41,18 @@ export async function readNodeStatus(
     { name: service.name, isOwnDescription: true, load: () => Promise.resolve(service) },
   ];
   const locate = () => locateInProject({ ...usual, services }, written, environment, statusCommand);
-  return (await execute(statusCommand, {}, buildCaller(locate, options))).result.nodes;
+  return (await execute(statusCommand, {}, buildCaller(locate, options))).result;
+}
+
+/** The reasons why `status` would not call a cluster healthy, a sentence each. Pure. */
+export function listHealthProblems({ nodes, data }: Pick<StatusResult, 'data' | 'nodes'>): readonly string[] {
+  const ofMembers = nodes.flatMap(({ node, isHealthy, problems = [] }) =>
+    isHealthy ? [] : `${node} is not healthy: ${problems.map(({ message }) => message).join('; ')}.`,
+  );
+  const ofData = (data?.findings ?? []).flatMap(({ severity, message }) =>
+    severity === 'warning' ? [] : `The data is not healthy: ${message}.`,
+  );
+  return [...ofMembers, ...ofData];
 }
 
 function listClusters(): Promise<readonly ClusterDefinition[]> {

@@ -26,7 +26,7 @@ import { reportOutcome } from '@moult/operator/internal/output';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { findNearest } from '@moult/operator/internal/catalogue';
 import type { AdoptOptions } from './adopt-command.js';
-import { findDescribedService, readNodeStatus } from './check-environment.js';
+import { findDescribedService, listHealthProblems, readStatus } from './check-environment.js';
 import type { MoultInvocation } from './cluster-commands.js';
 import { instanceSelection } from './run-adopt-command.js';
 import { say, recordResult, printText, printJson } from '../output/say.js';
@@ -103,13 +103,12 @@ async function checkEnvironment(
   const traces = new Map<string, MemberTrace>();
   const service = describedService(loaded, (trace) => traces.set(trace.node, trace));
   const { reachedAt: _, ...access } = options;
-  const nodes = await readNodeStatus(service, { environment, options: access }, invocation);
+  const status = await readStatus(service, { environment, options: access }, invocation);
+  const { nodes } = status;
   if (nodes.length === 0) throw CommandFailed.of('no-cluster', 4, `${environment} has no members to check.`);
   sayWarnings(printTraces([...traces.values()], options));
   recordResult({ nodes });
-  const problems = nodes.flatMap(({ node, isHealthy, problems = [] }) =>
-    isHealthy ? [] : `${node} is not healthy: ${problems.map(({ message }) => message).join('; ')}.`,
-  );
+  const problems = listHealthProblems(status);
   if (problems.length > 0) throw CommandFailed.of('member-unhealthy', 4, problems);
   say(`Every member in ${environment} is healthy.`);
   return 0;

@@ -70,7 +70,7 @@ export interface DataChecklist extends Checklist {
 }
 
 /** The measures that show whether a returning member is catching up. Each has either `falls` or `rises`. */
-export interface ProgressMeasures {
+interface ProgressMeasures {
   readonly ask?: Queries;
   readonly measures: readonly { readonly falls?: string; readonly rises?: string; readonly unit: string }[];
 }

@@ -43,7 +43,7 @@ describe.each(kinds)('under $strategy, a described service $kind', ({ strategy, 
       const plan = await scenario.mustPlan(intent, version);
       expect(await scenario.runOnce(plan)).toMatchObject({ outcome: 'done' });
       for (const { name } of world.nodes)
-        expect(listCalls(cluster, name)).toEqual([...aroundStop, 'send warm']);
+        expect(listCalls(cluster, name)).toEqual([...aroundStop, 'send warm', 'send balance']);
       expect([cluster.state(), aftermath(world, plan)]).toEqual([original, []]);
     }
   });
@@ -63,7 +63,7 @@ describe.each(kinds)('under $strategy, a described service $kind', ({ strategy, 
     const cluster = create();
     terminate(cluster, 'kv-2');
     expect(await repair(cluster)).toMatchObject({ outcome: 'done' });
-    expect([listCalls(cluster, 'kv-2'), cluster.state()]).toEqual([['send warm'], original]);
+    expect([listCalls(cluster, 'kv-2'), cluster.state()]).toEqual([['send warm', 'send balance'], original]);
   });
 
   test('is repaired after it has lost its majority, with the calls of one member after the other', async () => {
@@ -75,7 +75,12 @@ describe.each(kinds)('under $strategy, a described service $kind', ({ strategy, 
         ? { kind: 'again', because: 'running' }
         : undefined;
     expect(await repair(cluster)).toMatchObject({ outcome: 'done' });
-    expect(cluster.log).toEqual([...Array<string>(4).fill('send warm kv-1'), 'send warm kv-2']);
+    expect(cluster.log).toEqual([
+      ...Array<string>(4).fill('send warm kv-1'),
+      'send warm kv-2',
+      'send balance kv-1',
+      'send balance kv-2',
+    ]);
   });
 
   test('rebuilds a member that is down', async () => {
@@ -96,7 +101,7 @@ describe.each(kinds)('under $strategy, a described service $kind', ({ strategy, 
     cluster.report = () => ({});
     await scenario.ask('resume', 'test');
     expect(await scenario.runOnce(null)).toMatchObject({ outcome: 'done' });
-    expect(listCalls(cluster, 'kv-2')).toEqual([...aroundStop, 'send warm']);
+    expect(listCalls(cluster, 'kv-2')).toEqual([...aroundStop, 'send warm', 'send balance']);
   });
 
   test('gets another instance if the new one is lost, and is not drained again', async () => {

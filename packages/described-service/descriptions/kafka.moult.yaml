@@ -8,7 +8,7 @@ server:
 upgrades: ['3.3+ -> newer']
 rollbacks: ['3.3+ -> older']
 timeout: 30s
-restartTime: 30s
+restartTime: 45s
 
 programs:
   kafka:

@@ -1,8 +1,9 @@
+import { pollUntil } from '@moult/member-fixture';
 import type { DefinedSettings, SettingOverride } from '@moult/service';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { postgres } from '../service/index.js';
 import { Cluster } from '../test-support/cluster.js';
-import { applySettings, connectTo } from '../test-support/connection.js';
+import { connectTo } from '../test-support/connection.js';
 
 let cluster: Cluster;
 
@@ -22,8 +23,16 @@ function read(
 
 test("a value in Patroni's configuration that differs from clusterSettings is reported", async () => {
   const stored = { work_mem: '64MB', enable_sort: false, ttl: 30, retry_timeout: 10 };
-  await applySettings(cluster, stored);
-  const [name, { node }] = ["Patroni's dynamic configuration", (await cluster.leader()).spec];
+  const {
+    client,
+    spec: { node },
+  } = await cluster.leader();
+  const { ttl, retry_timeout, ...parameters } = stored;
+  await client.changeSettings({ ttl, retry_timeout, postgresql: { parameters } });
+  await pollUntil('the new configuration', async () =>
+    (await client.settings())['ttl'] === ttl ? true : null,
+  );
+  const name = "Patroni's dynamic configuration";
   expect(await read(name, node, { cluster: stored })).toEqual([]);
   expect(await read(name, node, { cluster: { ...stored, work_mem: '8MB', ttl: 40 } })).toMatchObject([
     { setting: 'work_mem', value: '64MB', configured: '8MB' },

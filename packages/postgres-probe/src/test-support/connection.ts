@@ -7,8 +7,8 @@ import { clusterSettings } from '../settings/cluster-settings.js';
 import type { Cluster } from './cluster.js';
 import { password } from './member.js';
 
-/** The containers have no `runuser`, so a script runs as `postgres` from its start. */
-const withoutRunuser = 'runuser() { shift 3; "$@"; }';
+/** The containers have neither `setsid` nor `setpriv`, so a script runs as `postgres` from its start. */
+const withoutUserSwitch = 'setsid() { shift; "$@"; }; setpriv() { shift 4; "$@"; }';
 
 /** Connects to the containers as Moult does to the nodes of a cluster that it has created. */
 export function connectTo(cluster: Cluster): ClusterConnection {
@@ -27,7 +27,7 @@ export function connectTo(cluster: Cluster): ClusterConnection {
         return socket;
       }),
     run: async (node, { text }) => {
-      const command = ['/bin/sh', '-c', `${withoutRunuser}\n${text}`];
+      const command = ['/bin/sh', '-c', `${withoutUserSwitch}\n${text}`];
       const {
         exitCode: code,
         stdout,

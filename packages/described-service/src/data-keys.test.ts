@@ -50,6 +50,7 @@ test.each([
     /falls: "ask" defines no call named lag/,
   ],
   [{ data: { summary: 'all.text', checks: [lostBooks] } }, /data.summary: "ask" defines no call named all/],
+  [{ data: { checks: [lostBooks, { ...lostBooks }] } }, /data.checks: need different names/],
   [{ data: { ask: { all: {} }, checks: [lostBooks] } }, /data.ask.all: needs exactly one of/],
   [{ afterCatchUp: { balance: { post: '/balance', undo: { post: '/back' } } } }, /undo/],
 ])('%j is refused', (keys, message) => {
@@ -58,4 +59,36 @@ test.each([
 
 test('the time of a restart becomes a trait', () => {
   expect(rulesOf(described({ restartTime: '40s' })).traits.restartMs).toBe(40_000);
+});
+
+test("a failed call leaves a member's own checks unknown, although the others have made theirs", async () => {
+  await using cluster = new LedgerCluster();
+  const ask = { own: { get: '/own', status: [500], when: "address == '10.0.0.2'" }, all: { get: '/status' } };
+  const driver = await openDriver(cluster, {
+    data: { ask, checks: [{ ...lostBooks, that: 'all.ok', perMember: true }] },
+  });
+  expect((await driver.look(nodes)).data?.findings).toMatchObject([{ node: nodes[1], severity: 'unknown' }]);
+});
+
+test('the data is unknown if no member gets its calls', async () => {
+  await using cluster = new LedgerCluster();
+  const driver = await openDriver(cluster, {
+    data: { ask: { all: { get: '/status', when: 'false' } }, checks: [lostBooks] },
+  });
+  expect((await driver.look(nodes)).data?.findings).toMatchObject([
+    { name: 'unchecked', severity: 'unknown' },
+  ]);
+});
+
+test("a starting member's progress can come from a peer", async () => {
+  await using cluster = new LedgerCluster();
+  cluster.second = { ok: false, index: 7 };
+  const progress = {
+    ask: { peer: { get: '/status', shared: true } },
+    measures: [{ falls: 'peer.index - status.index', unit: 'entries' }],
+  };
+  const driver = await openDriver(cluster, { starting: '!status.ok', progress });
+  expect((await driver.look(nodes, { stopping: [], returning: [nodes[1]] })).work).toMatchObject([
+    { done: -33 },
+  ]);
 });

@@ -26,7 +26,7 @@ export async function observeService(
     { maxLag: focus?.maxLag },
   );
   const answered = states.filter((state) => state.kind === 'answered');
-  const data = combineData(answered.flatMap((state) => state.data ?? []));
+  const data = focus === undefined ? description.data && combineData(description.data, answered) : undefined;
   const work = answered.flatMap((state) => state.work ?? []);
   const file = basename(loaded.path);
   const missingPath = await findMissingPath(context, file, states, focus);

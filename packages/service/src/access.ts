@@ -16,6 +16,8 @@ export interface AccessContext {
    * revoke a login. `end` calls it even if it finds none.
    */
   readonly recordRevocation?: (logins: readonly string[]) => Promise<void>;
+  /** Asks the operator, and rejects if the answer is no. `end` gets it, for a revocation that affects other applications than the named one. */
+  readonly requireConfirmation?: (question: string) => Promise<void>;
 }
 
 /** The access requested for an application. */

@@ -43,10 +43,12 @@ mv -T ${volume}/${service}.restored ${volume}/${service}`,
     },
     // The members have read their secrets at their start, so only the data can have an outdated login.
     repairLogins: async (context) => ownLogins?.revokeEndedShared(context),
-    ...(login !== undefined &&
-      applications === undefined && {
-        afterRestore: 'If the cluster was created anew, give the applications its login with access issue.',
-      }),
+    ...(login !== undefined && {
+      afterRestore:
+        applications === undefined
+          ? 'If the cluster was created anew, give the applications its login with access issue.'
+          : 'A cluster that was created anew has no shared login. Give each application that used it its own with access issue.',
+    }),
   };
 }
 

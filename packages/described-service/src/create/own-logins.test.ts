@@ -130,6 +130,20 @@ test('the shared login works until it is ended, which waits for every node', asy
   expect(await listGrants(cluster)).toEqual(['orders: use orders/']);
 });
 
+test.each([
+  ['an application has no other', 'refreshed', /no other login: billing/],
+  ['a node is unreachable', 'unreachable', /are unreachable/],
+] as const)('the shared login is ended only with consent while %s', async (_, second, risk) => {
+  const cluster = new LoginCluster('refreshed', 'outdated');
+  if (second === 'refreshed') await issue(cluster, 'billing');
+  cluster.nodes = ['refreshed', second];
+  const requireConfirmation = (question: string) => Promise.reject(new Error(question));
+  await expect(cluster.access.end({ ...cluster.context, requireConfirmation }, 'shared')).rejects.toThrow(
+    risk,
+  );
+  expect([cluster.users.has('app'), ...cluster.secrets.values()]).toEqual([true, 'shared-secret']);
+});
+
 test('a new cluster never hands out the shared login, even after it has lost its markers', async () => {
   const cluster = new LoginCluster('founding', 'outdated');
   const readVariables = () => cluster.service.client?.settings(['a'], cluster.secrets).variables;

@@ -172,13 +172,16 @@ export class OwnLogins {
     };
   }
 
-  /** Safety rule: the shared login is not ended while a node accepts no other. */
+  /** Safety rule: the shared login is not ended while a node accepts no other, and only with consent if that may lock out an application. */
   async #endShared(context: AccessContext, survey: LoginSurvey): Promise<AccessEnded | AccessRefused> {
     if (survey.outdated.length > 0) return refuseOutdated(survey);
     const { secrets, operators } = context;
+    const names = (await listSharedGrants(operators)).map(({ name }) => name);
+    const risks = listLockoutRisks(names, survey);
+    if (risks.length > 0)
+      await context.requireConfirmation?.(`${risks.join(' ')} End the shared login for good?`);
     await discardSharedPassword(this.#creation, secrets);
     await this.#revoke(context, survey, [this.#creation.login?.user ?? '']);
-    const names = (await listSharedGrants(operators)).map(({ name }) => name);
     await forgetSharedGrants(operators, names);
     return {
       kind: 'ended',
@@ -215,6 +218,15 @@ export class OwnLogins {
 /** Safety rule: an unreachable node may have logins, so it never counts as outdated. */
 function isWhollyOutdated({ offering, unreachable }: LoginSurvey): boolean {
   return offering.length === 0 && unreachable.length === 0;
+}
+
+/** An unreachable node does not refuse the revocation, because a leaked password must be revocable during an outage. */
+function listLockoutRisks(sharing: readonly string[], { unreachable }: LoginSurvey): readonly string[] {
+  const nodes = unreachable.map(({ node }) => node).join(', ');
+  return [
+    ...(sharing.length === 0 ? [] : [`These applications have no other login: ${sharing.join(', ')}.`]),
+    ...(nodes === '' ? [] : [`These nodes are unreachable, and may accept no other login: ${nodes}.`]),
+  ];
 }
 
 function requireOffering(survey: LoginSurvey): readonly string[] {

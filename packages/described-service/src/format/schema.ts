@@ -51,7 +51,11 @@ const data = checklist.extend({
         perMember: z.boolean().exactOptional().describe('The check is made for each member, which it names.'),
       }),
     )
-    .min(1),
+    .min(1)
+    .refine(
+      (checks) => new Set(['unchecked', ...checks.map((one) => one.name)]).size > checks.length,
+      'need different names, none of which is "unchecked"',
+    ),
 });
 
 const measure = z

@@ -30,11 +30,18 @@ export function reportUncheckedData(because: string): DataHealth {
 
 /**
  * Combines the members' results. A check of the whole cluster is reported once, and it is unknown only if no member could make it.
- * Undefined if there are no results. Pure.
+ * Safety rule: no member answers for another's own checks, and the lack of any result is unknown too. Pure.
  */
-export function combineData(results: readonly DataHealth[]): DataHealth | undefined {
-  const checked = results.filter(({ findings }) => findings.every(({ name }) => name !== 'unchecked'));
-  if (checked.length === 0) return results[0];
+export function combineData(
+  { checks }: DataChecklist,
+  states: readonly { readonly node: string; readonly data?: DataHealth }[],
+): DataHealth {
+  const results = states.flatMap(({ data }) => data ?? []);
+  const checked = results.filter(({ findings }) => !findings.some(isUnchecked));
+  if (checked.length === 0) return results[0] ?? reportUncheckedData('no member can check the data');
+  const unchecked = states.flatMap(({ node, data }) =>
+    (data?.findings ?? []).filter(isUnchecked).map((finding) => ({ ...finding, node })),
+  );
   const all = checked.flatMap(({ findings }) => findings);
   const byCheck = Map.groupBy(all, ({ name, node }) => JSON.stringify([name, node]));
   const findings = [...byCheck.values()].flatMap((same) => {
@@ -43,5 +50,13 @@ export function combineData(results: readonly DataHealth[]): DataHealth | undefi
     return known ?? (isMadeByNone ? same.slice(0, 1) : []);
   });
   const summary = checked.find((one) => one.summary !== undefined)?.summary;
-  return { ...(summary !== undefined && { summary }), findings };
+  const hasOwnChecks = checks.some(({ perMember }) => perMember === true);
+  return {
+    ...(summary !== undefined && { summary }),
+    findings: [...findings, ...(hasOwnChecks ? unchecked : [])],
+  };
+}
+
+function isUnchecked({ name }: DataFinding): boolean {
+  return name === 'unchecked';
 }

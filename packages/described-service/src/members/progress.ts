@@ -1,9 +1,8 @@
 import type { MemberWork } from '@moult/rolling-upgrade/internal';
 import type { Description } from '../format/description.js';
 import { valueAt } from '../format/expression.js';
-import { FurtherCalls, type Respondent, toAnswers } from './collect.js';
+import { type FurtherCalls, type Respondent, toAnswers } from './collect.js';
 import { addVersion } from './conclude.js';
-import type { CallInput } from './member.js';
 import type { MemberState } from './state.js';
 
 /**
@@ -14,12 +13,12 @@ export async function measureProgress(
   description: Description,
   respondent: Respondent,
   { node, problems, caughtUp = [] }: MemberState,
-  input: CallInput,
+  further: FurtherCalls,
 ): Promise<readonly MemberWork[]> {
   const { progress } = description;
   const isBehind = problems.length > 0 || caughtUp.length > 0;
   if (progress === undefined || !isBehind || respondent.restarts !== undefined) return [];
-  const replies = await new FurtherCalls([respondent], input).ask(respondent, progress.ask ?? {});
+  const replies = await further.ask(respondent, progress.ask ?? {});
   const measured = Object.fromEntries(
     replies.flatMap((one) => ('value' in one ? [[one.name, one.value]] : [])),
   );

@@ -144,7 +144,7 @@ async function queryEach(
   return Promise.all(
     collected.map(async (one, at) => {
       const plain = await reaching[at];
-      const state = 'member' in one ? await concludeWithProgress(context, one, focus) : one;
+      const state = 'member' in one ? await concludeWithProgress(context, one, further, focus) : one;
       return { state, ...(plain !== undefined && 'member' in plain && { respondent: plain }) };
     }),
   );
@@ -218,14 +218,12 @@ function canAnswer(
 async function concludeWithProgress(
   context: QueryContext,
   collected: Collected,
+  further: FurtherCalls,
   focus: ObservationFocus | undefined,
 ): Promise<MemberState | Unknown> {
   const state = await conclude(context, collected, focus);
   if (state.kind === 'silent' || focus?.returning.includes(state.node) !== true) return state;
-  return {
-    ...state,
-    work: await measureProgress(context.description, collected, state, queryLimits(context)),
-  };
+  return { ...state, work: await measureProgress(context.description, collected, state, further) };
 }
 
 async function conclude(

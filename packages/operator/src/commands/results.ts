@@ -80,7 +80,7 @@ export interface ClusterStatus {
   readonly certificates?:
     | readonly { readonly name: string; readonly expires: string; readonly daysLeft: number }[]
     | null;
-  /** The state of the data. Absent if the service reports none, or no member answers. */
+  /** The state of the data. Absent if the service reports none. */
   readonly data?: {
     readonly summary?: string;
     readonly findings: readonly {

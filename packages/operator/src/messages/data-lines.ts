@@ -1,7 +1,7 @@
 import { terminalLine } from '@moult/image-builder/internal';
 import type { DataFinding, DataHealth } from '@moult/rolling-upgrade/internal';
 
-/** The field of `status --json` about the data. It is absent if the service reports none, or no member answers. */
+/** The field of `status --json` about the data. It is absent if the service reports none. */
 export interface DataStatus {
   readonly data?: DataHealth;
 }

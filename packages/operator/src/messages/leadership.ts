@@ -49,7 +49,8 @@ export function leadershipOf({ members, groups }: ObservedService): Leadership {
  */
 export function formatHeadline(service: ObservedService): string | null {
   const leadership = leadershipOf(service);
-  const doubt = describeDataDoubt(service);
+  // Without a healthy member, the usual line claims nothing, and may name the cause.
+  const doubt = leadership.voters === 0 ? undefined : describeDataDoubt(service);
   // A described service has a leader, but no terms.
   if (doubt === undefined)
     return leadership.leader === null ? leadershipLine(null, leadership) : electionLine(null, leadership);

@@ -54,6 +54,20 @@ export const describedLoginRules: readonly Mutation[] = [
     test: [tests, 'while one node has an older image'],
   },
   {
+    rule: 'a lockout needs consent',
+    file: `${create}/own-logins.ts`,
+    find: 'risks.length > 0',
+    put: 'false',
+    test: [tests, 'ended only with consent'],
+  },
+  {
+    rule: 'the operator is asked before a lockout',
+    file: 'packages/operator/src/commands/access/run.ts',
+    find: 'recordRevocation, requireConfirmation }',
+    put: 'recordRevocation }',
+    test: ['packages/operator/src/commands/access/end-earlier-logins.test.ts', 'if the operator declines'],
+  },
+  {
     rule: 'the shared login outlasts the older images',
     file: `${create}/own-logins.ts`,
     find: 'if (survey.outdated.length > 0) return refuseOutdated(survey);',

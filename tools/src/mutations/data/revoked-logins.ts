@@ -110,7 +110,7 @@ export const revokedLoginInvariants: readonly DataInvariant[] = [
       {
         rule: 'an end is recorded',
         file: `${operator}/commands/access/run.ts`,
-        find: 'given.end({ ...place, recordRevocation }, name)',
+        find: 'given.end({ ...place, recordRevocation, requireConfirmation }, name)',
         put: 'given.end(place, name)',
         test: [loginTests, 'although its application was issued again'],
       },

@@ -42,3 +42,17 @@ test('--earlier is refused for a service whose logins depend on each other, and 
   await expect(endEarlier(new LoginCluster())).rejects.toMatchObject({ reasons: ['not-supported'] });
   expect(() => accessRequest(['issue', 'orders'], { earlier: true })).toThrow('--earlier');
 });
+
+test("a revocation stops if the operator declines the service's question", async () => {
+  const cluster = await createRotatingCluster();
+  const end = cluster.access.end.bind(cluster.access);
+  cluster.access.end = async (context, name) => {
+    await context.requireConfirmation?.('End it?');
+    return end(context, name);
+  };
+  const declined = manageAccess(cluster.session, { does: 'end', name: 'billing' }, () =>
+    Promise.resolve(false),
+  );
+  await expect(declined).rejects.toThrow(Error);
+  expect((await cluster.describe()).valid).toContain('billing.1');
+});

@@ -72,7 +72,7 @@ export async function runProvisioned(
   await using opened = await openObservedCluster(session, stack);
   const at = { session, given, place: accessContext(secretsOf(session), stack, opened.reach, session.now()) };
   if (request.does === 'issue') return await issue(at, request, confirm);
-  if (request.does === 'end') await end(at, request.name);
+  if (request.does === 'end') await end(at, request.name, confirm);
   else if (request.does === 'end-earlier') await endEarlierLogins(session, given, at.place, request.name);
   else await enable(at, confirm);
   return undefined;
@@ -139,9 +139,12 @@ function sayClosed({ release, say, hints }: AccountSession, description: Cluster
   say(`No application can connect yet, because port ${String(port)} is closed. Open it: ${open}`);
 }
 
-async function end({ session, given, place }: At, name: string): Promise<void> {
+async function end({ session, given, place }: At, name: string, confirm: Confirm): Promise<void> {
+  const requireConfirmation = async (question: string): Promise<void> => {
+    if (!(await confirm(question))) throw createDecline();
+  };
   const recordRevocation = (logins: readonly string[]): Promise<void> => recordEnd(session, name, logins);
-  const ended = await given.end({ ...place, recordRevocation }, name);
+  const ended = await given.end({ ...place, recordRevocation, requireConfirmation }, name);
   if (ended.kind === 'refused') {
     if (!(await isLost(session, name))) throw accessFailure(session, ended);
     await recordRevocation([]);

@@ -7,8 +7,19 @@ import { clusterSettings } from '../settings/cluster-settings.js';
 import type { Cluster } from './cluster.js';
 import { password } from './member.js';
 
-/** The containers have neither `setsid` nor `setpriv`, so a script runs as `postgres` from its start. */
-const withoutUserSwitch = 'setsid() { shift; "$@"; }; setpriv() { shift 4; "$@"; }';
+/** The containers have no `setsid`, `setpriv` or `env`, so a script runs as `postgres` from its start. */
+const withoutUserSwitch = `setsid() { shift; "$@"; }
+setpriv() { shift 4; "$@"; }
+env() (
+  while :; do
+    case $1 in
+    -i) shift ;;
+    -C) cd "$2" && shift 2 ;;
+    *=*) export "$1" && shift ;;
+    *) exec "$@" ;;
+    esac
+  done
+)`;
 
 /** Connects to the containers as Moult does to the nodes of a cluster that it has created. */
 export function connectTo(cluster: Cluster): ClusterConnection {

@@ -140,7 +140,7 @@ describe('a cluster whose image has only the shared login', { timeout }, () => {
     shared = await issueKafkaLogin(team, 'shop');
     expect(shared).toMatchObject({
       user: 'app',
-      said: expect.stringContaining('build --refresh') as unknown,
+      said: expect.stringMatching(/moult build .*--refresh/) as unknown,
     });
     expectReason({ said: await team.moult('access dev end shared', 4) }, 'access-refused');
     await using shop = await start(shared, 'orders');

@@ -12,6 +12,7 @@ import {
   silencingDrain,
   twoElectionsMs,
   writeMistakes,
+  wrongCatchUp,
   wrongPath,
   wrongSetting,
 } from './mistakes.js';
@@ -37,11 +38,11 @@ afterAll(() => team[Symbol.asyncDispose]());
 
 const printJournal = 'journalctl -u keystore --utc -o short-iso-precise';
 
-/** The time of the current run's last fact of a kind in the step `before-stop`. */
-async function findPreparationTime(kind: 'effect-done' | 'step-started'): Promise<number> {
+/** The time of the current run's last fact of a kind in a step. */
+async function findFactTime(step: string, kind: 'effect-done' | 'step-started'): Promise<number> {
   const lines = (await team.moult('journal dev --json')).split('\n').filter((line) => line.startsWith('{'));
   const entries = lines.map((line) => JSON.parse(line) as Entry);
-  return entries.findLast(({ fact }) => fact.kind === kind && fact.step === 'before-stop')?.at ?? NaN;
+  return entries.findLast(({ fact }) => fact.kind === kind && fact.step === step)?.at ?? NaN;
 }
 
 test('a path that fits no member halts the creation, and service check names it', async () => {
@@ -70,12 +71,35 @@ test('service check finds the corrected cluster healthy', async () => {
   expect(refused.said).toContain('moult service check keystore dev');
 });
 
+test('a check that fits no member halts an upgrade once the first node is back', async () => {
+  await writeMistakes(team, ['exec etcd ', 'exec etcd --log-level info '], wrongCatchUp);
+  await cluster.build();
+  const { said, haltedAt } = await runUntilHalt(team, apply, 3);
+  expect(said).toMatch(/halted at .*keystore\.moult\.yaml: caughtUp check 1: .*backlog/);
+  const startedAt = await findFactTime('start-service', 'effect-done');
+  expectPromptHalt('apply, catching up', haltedAt - startedAt - twoElectionsMs);
+  await team.moult(abort, 3);
+});
+
+test('a marker that no member reads halts an upgrade before its stop', async () => {
+  await writeMistakes(team, wrongSetting, ['get, moult,', 'get, molt,']);
+  await cluster.build();
+  const { said, haltedAt } = await runUntilHalt(team, apply, 3);
+  expect(said).toContain(`${file}: marker.read: its answer has no value`);
+  const writtenAt = await findFactTime('save-snapshot', 'effect-done');
+  expectPromptHalt('apply, marker', haltedAt - writtenAt - twoElectionsMs);
+  await team.moult(abort, 3);
+});
+
 test('a check that fits no member halts an upgrade before its first stop', async () => {
   await writeMistakes(team, wrongSetting, silencingDrain, ['size(cluster.members)', 'size(cluster.peers)']);
   await cluster.build();
   const { said, haltedAt } = await runUntilHalt(team, apply, 3);
   expect(said).toMatch(/halted at .*keystore\.moult\.yaml: safeToStop check 1: .*peers/);
-  expectPromptHalt('apply, check', haltedAt - (await findPreparationTime('step-started')) - twoElectionsMs);
+  expectPromptHalt(
+    'apply, check',
+    haltedAt - (await findFactTime('before-stop', 'step-started')) - twoElectionsMs,
+  );
   await team.moult(abort, 3);
 });
 
@@ -83,7 +107,7 @@ test('a drain that silences its member is undone, and halts the upgrade', async 
   await writeMistakes(team, wrongSetting, silencingDrain);
   const { said, haltedAt } = await runUntilHalt(team, apply, 3);
   expect(said).toContain(`stopped answering after the call "drain" (${file}: beforeStop.drain)`);
-  expectPromptHalt('apply, drain', haltedAt - (await findPreparationTime('effect-done')));
+  expectPromptHalt('apply, drain', haltedAt - (await findFactTime('before-stop', 'effect-done')));
   await team.moult(abort, 3);
   await team.moult('service check keystore dev');
 });

@@ -16,6 +16,12 @@ export type Mistake = readonly [from: string, to: string];
 
 export const wrongPath: Mistake = ['version: status.version', 'version: status.release'];
 export const wrongSetting: Mistake = ['exec etcd ', 'exec etcd --log-konsole '];
+export const wrongCatchUp: Mistake = [
+  'marker:',
+  `caughtUp:
+  checks: [{ that: status.backlog == 0, otherwise: it has a backlog }]
+marker:`,
+];
 
 /** etcd has no drain, so this one suspends the server. Only a description with `safeToStop` needs an answer after it. */
 export const silencingDrain: Mistake = [

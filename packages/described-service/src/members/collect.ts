@@ -1,4 +1,4 @@
-import { type Call, type Description, isPlain, type Queries } from '../format/description.js';
+import { type Call, type Description, isPlain, type Queries, type Section } from '../format/description.js';
 import { type Answers, testCondition } from '../format/expression.js';
 import { UnfitAnswer } from './conclude.js';
 import type { CallInput, DescribedMember } from './member.js';
@@ -16,6 +16,12 @@ export interface Respondent extends UnitState {
   readonly replies: readonly Reply[];
   /** Set if the description's `starting` holds. */
   readonly isStarting?: true;
+}
+
+/** All replies for one member. */
+export interface Collected extends Respondent {
+  readonly bySection: readonly (readonly [Section, readonly Reply[]])[];
+  readonly marker: Reply | undefined;
 }
 
 /** Sends one read-only call. It never rejects. */

@@ -5,6 +5,9 @@ import type { MemberState } from './state.js';
 
 type States = readonly (MemberState | Unknown)[];
 
+/** The wait that cannot end without the values of each part of a description. */
+const blockedWaits = { health: 'start', caughtUp: 'catch-up', marker: 'marker', safeToStop: 'stop' } as const;
+
 /** Finds a path of the description in `file` that has no value on any member. */
 export async function findMissingPath(
   context: QueryContext,
@@ -13,18 +16,24 @@ export async function findMissingPath(
   focus: ObservationFocus | undefined,
 ): Promise<ObservedService['missingPath']> {
   const { nodes } = context.connection;
-  const ofStart = findCommon(nodes, states, 'health') ?? findCommon(nodes, states, 'caughtUp');
-  if (ofStart !== undefined) return { because: `${file}: ${ofStart}`, blocks: 'start' };
-  // A run checks only the member that is about to stop, so the others are checked once that one lacks a value.
-  const mustCompare =
-    focus !== undefined &&
-    states.every(isHealthy) &&
-    states.some((state) => listMissing(state, 'safeToStop').length > 0);
-  const compared = mustCompare
-    ? await queryMembers({ ...context, trace: undefined }, nodes, { stopping: nodes, returning: [] })
-    : states;
-  const ofStop = findCommon(nodes, compared, 'safeToStop');
-  return ofStop === undefined ? undefined : { because: `${file}: ${ofStop}`, blocks: 'stop' };
+  // The marker exists only once a run has prepared to stop a member.
+  const awaitsMarker = focus !== undefined && focus.stopping.length > 0;
+  for (const part of ['health', 'caughtUp', 'marker', 'safeToStop'] as const) {
+    if (part === 'marker' && !awaitsMarker) continue;
+    const compared = focus === undefined ? states : await queryPeers(context, states, part);
+    const clause = findCommon(nodes, compared, part);
+    if (clause !== undefined) return { because: `${file}: ${clause}`, blocks: blockedWaits[part] };
+  }
+  return undefined;
+}
+
+/** A run checks only the member that it works on, so the others are checked once that one lacks a value. */
+async function queryPeers(context: QueryContext, states: States, part: keyof MissingPaths): Promise<States> {
+  const { nodes } = context.connection;
+  const lacking = states.filter((state) => listMissing(state, part).length > 0);
+  if (lacking.length === 0 || lacking.length === nodes.length || !states.every(isHealthy)) return states;
+  const focus = part === 'caughtUp' ? { stopping: [], returning: nodes } : { stopping: nodes, returning: [] };
+  return await queryMembers({ ...context, trace: undefined }, nodes, focus);
 }
 
 /** The warning of `plan` and `status`. Unhealthy members get none, because a lost quorum also removes values. Pure. */

@@ -18,6 +18,7 @@ async function observe(
 ) {
   await using cluster = new LedgerCluster();
   cluster.second = second;
+  cluster.marker = '{ "value": "plan 1" }';
   const loaded = described(changes);
   const { adopted, ...usual } = await cluster.connect();
   const units = new Map(unit === undefined ? [] : nodes.map((node) => [node, 'ledger']));
@@ -36,6 +37,10 @@ const listChecks = (...conditions: string[]) => ({
   checks: conditions.map((that) => ({ that, otherwise: 'no' })),
 });
 const wrongLeader = { leader: 'status.chief' };
+const readMarkerWith = (read: object) => ({ marker: { ...ledger.marker, read } });
+const wrongMarker = readMarkerWith({ get: '/marker', value: 'text' });
+const markerInStatus = readMarkerWith({ get: '/status', value: 'text' });
+const failingMarker = readMarkerWith({ run: ['false'], value: 'text' });
 const stoppingFirst = { stopping: [nodes[0]], returning: [] };
 
 test.each([
@@ -50,7 +55,8 @@ test.each([
   ],
 ])('the mistake %j is named with its file and key', async (changes, clause) => {
   const { missingPath, cautions } = await observe(changes);
-  expect(missingPath).toEqual({ blocks: 'start', because: `ledger.moult.yaml: ${clause}` });
+  const blocks = 'caughtUp' in changes ? 'catch-up' : 'start';
+  expect(missingPath).toEqual({ blocks, because: `ledger.moult.yaml: ${clause}` });
   expect(cautions?.some((one) => one.includes(clause))).toBe('caughtUp' in changes);
 });
 
@@ -61,7 +67,24 @@ test('a run that checks one member before its stop compares it with the others',
   expect((await observe({ safeToStop }, { focus: stoppingFirst, second })).missingPath).toBeUndefined();
 });
 
+test('a run that checks one member after its start compares it with the others', async () => {
+  const caughtUp = listChecks('status.lag == 0');
+  const focus = { stopping: [], returning: [nodes[0]] };
+  expect((await observe({ caughtUp }, { focus })).missingPath?.blocks).toBe('catch-up');
+  expect((await observe({ caughtUp }, { focus, second: { lag: 0 } })).missingPath).toBeUndefined();
+});
+
+test('a marker that no member reads is named with its file and key', async () => {
+  expect((await observe(wrongMarker, { focus: stoppingFirst })).missingPath).toEqual({
+    blocks: 'marker',
+    because: 'ledger.moult.yaml: marker.read: text has no value',
+  });
+});
+
 test.each<[string, Record<string, unknown>, Situation?]>([
+  ['no run has written the marker', wrongMarker],
+  ['the read of the marker fails', failingMarker, { focus: stoppingFirst }],
+  ['one member reads the marker', markerInStatus, { focus: stoppingFirst, second: { text: 'a b' } }],
   ['one member has the value', wrongLeader, { second: { chief: '10.0.0.1' } }],
   ['the value is null', wrongLeader, { second: { chief: null } }],
   ['a list is empty', { voters: ['status.peers[voter=maybe].url'] }],

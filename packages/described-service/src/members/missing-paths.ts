@@ -1,13 +1,15 @@
-import type { Description, Section } from '../format/description.js';
+import type { Description } from '../format/description.js';
 import { type Answers, select, testCondition } from '../format/expression.js';
 import { endsInEmptyList, isPath } from '../format/path.js';
-import { hasAnswered, type Reply, type Respondent, toAnswers } from './collect.js';
+import { type Collected, hasAnswered, type Respondent, toAnswers } from './collect.js';
 import { addVersion } from './conclude.js';
 import { findNoQuorum } from './no-quorum.js';
 import type { MemberState } from './state.js';
 
 /** The paths and expressions without a value that keep one member from passing, as clauses that begin with their keys. */
-export type MissingPaths = Readonly<Record<'caughtUp' | 'health' | 'safeToStop', readonly string[]>>;
+export type MissingPaths = Readonly<
+  Record<'caughtUp' | 'health' | 'marker' | 'safeToStop', readonly string[]>
+>;
 
 /**
  * Lists the values that a member lacks. Safety rule: none counts while its node or the description explains that, because the member is still
@@ -15,7 +17,7 @@ export type MissingPaths = Readonly<Record<'caughtUp' | 'health' | 'safeToStop',
  */
 export function listMissingPaths(
   description: Description,
-  respondent: Respondent & { readonly bySection: readonly (readonly [Section, readonly Reply[]])[] },
+  respondent: Collected,
   state: MemberState,
 ): MissingPaths {
   const { member, replies, bySection } = respondent;
@@ -31,8 +33,17 @@ export function listMissingPaths(
   return {
     health: isUnexplained ? redact(listHealthPaths(description, readAnswers(respondent))) : [],
     caughtUp: redact(listChecks('caughtUp')),
+    marker: lacksMarker(respondent, state)
+      ? [`marker.read: ${description.marker?.read?.value ?? 'its answer'} has no value`]
+      : [],
     safeToStop: redact(listChecks('safeToStop')),
   };
+}
+
+/** Safety rule: a read that has failed or was not sent says nothing about its path. */
+function lacksMarker({ marker }: Collected, state: MemberState): boolean {
+  const isRead = marker !== undefined && !('error' in marker);
+  return isRead && state.problems.length === 0 && (state.marker ?? '') === '';
 }
 
 function isExplained(

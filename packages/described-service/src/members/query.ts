@@ -9,6 +9,7 @@ import type { NodeFinder } from './addresses.js';
 import { askPeers, type Peer } from './ask-peer.js';
 import {
   askPlain,
+  type Collected,
   FurtherCalls,
   hasAnswered,
   isSteady,
@@ -52,12 +53,6 @@ export type Unknown = MemberSilence & { readonly node: string };
 
 /** The focus of a query that needs only the members' status. */
 export const statusOnly: ObservationFocus = { stopping: [], returning: [] };
-
-/** All replies for one member. */
-interface Collected extends Respondent {
-  readonly bySection: readonly (readonly [Section, readonly Reply[]])[];
-  readonly marker: Reply | undefined;
-}
 
 /** A member's state, and its replies to the plain calls if its instance was reached. */
 interface Queried {

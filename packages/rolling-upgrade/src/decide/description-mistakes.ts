@@ -1,6 +1,7 @@
 import { attemptOf, subjectOf } from '../journal/progress.js';
 import type { MemberFailure } from '../model/failures.js';
 import { describeUnfit, listProblems } from '../model/list-problems.js';
+import type { MissingPath } from '../model/problem.js';
 import { isPlannedChange } from '../plan/order.js';
 import type { Plan } from '../plan/plan.js';
 import { findSilencingCall, describeSilencing } from './silencing-call.js';
@@ -51,16 +52,38 @@ function findUnfitAnswer({ observation }: Situation, nodes: readonly string[]): 
     : { message };
 }
 
-/**
- * Safety rule: a correct path has no value either while a cluster has no leader, or recovers its data. So it counts only while the cluster is
- * new, or before a planned change has touched any node.
- */
 function findMissingPath(situation: Situation): Unfit | undefined {
   const { missingPath } = situation.observation.service;
   if (missingPath === undefined) return undefined;
-  const message = describeUnfit(missingPath.because);
-  if (missingPath.blocks === 'start') return isNewCluster(situation.plan) ? { message } : undefined;
-  return isUntouched(situation) ? { message, blocksOnly: 'safe-to-stop' } : undefined;
+  const scope = findBlockedWaits(situation, missingPath.blocks);
+  return scope && { message: describeUnfit(missingPath.because), ...scope };
+}
+
+/**
+ * The waits that a path without a value ends, or undefined if it is no evidence of a mistake. Safety rule: a correct path has no value
+ * either while a cluster has no leader, recovers its data, has drained a member, or has not received the marker yet.
+ */
+function findBlockedWaits(
+  situation: Situation,
+  blocks: MissingPath['blocks'],
+): Omit<Unfit, 'message'> | undefined {
+  const { plan } = situation;
+  switch (blocks) {
+    case 'start':
+      return isNewCluster(plan) ? {} : undefined;
+    case 'catch-up':
+      if (isNewCluster(plan)) return {};
+      return plan.forms === 'yes' ? undefined : { blocksOnly: 'caught-up' };
+    case 'marker':
+      return hasWrittenMarker(situation) ? { blocksOnly: 'sentinel-readable' } : undefined;
+    case 'stop':
+      return isUntouched(situation) ? { blocksOnly: 'safe-to-stop' } : undefined;
+  }
+}
+
+/** Whether the run has written the marker, and waits to read it back before a stop. */
+function hasWrittenMarker({ plan, progress }: Situation): boolean {
+  return plan.moves.some(({ node }) => subjectOf(progress, node).steps['save-snapshot']?.kind === 'acted');
 }
 
 function isNewCluster({ forms, restart, moves }: Plan): boolean {

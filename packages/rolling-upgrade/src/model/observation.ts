@@ -2,7 +2,7 @@ import type { ObservedAgent } from './agent.js';
 import type { DataHealth } from './data-health.js';
 import type { AbsenceLimit, DataRepair, DataRepairSchedule } from './data-repair.js';
 import type { MountedVolume } from './mounted-volume.js';
-import type { MemberProblem } from './problem.js';
+import type { MemberProblem, MissingPath } from './problem.js';
 import type { ObservedRoots } from './roots.js';
 import type { Downtime } from './downtime.js';
 import type { StateAtRisk } from './state-at-risk.js';
@@ -165,8 +165,7 @@ export interface ObservedService {
   readonly groups?: readonly ReplicaGroup[];
   /** Cluster-wide operations that must finish before a node is stopped or counts as healthy again, such as `a repair runs on kv-2`. */
   readonly waitsFor?: readonly string[];
-  /** A path of the service's description that has no value on any member. Without it, no member can finish its `start`, or may `stop`. */
-  readonly missingPath?: { readonly because: string; readonly blocks: 'start' | 'stop' };
+  readonly missingPath?: MissingPath;
   /** Running work that grows with the data. While it advances, the deadlines of a run restart. */
   readonly work?: readonly MemberWork[];
   /** Omitted during a run, and if the service does not report it. */

@@ -52,3 +52,10 @@ export interface Remedy {
   /** A command line for `moult ssh` on the member's node, or for `moult connect`. It is printed only for clusters that Moult has created. */
   readonly command?: { readonly via: 'ssh' | 'connect'; readonly words: readonly string[] };
 }
+
+/** A path of a service's description that has no value on any member. */
+export interface MissingPath {
+  readonly because: string;
+  /** The wait that cannot end without its value. */
+  readonly blocks: 'catch-up' | 'marker' | 'start' | 'stop';
+}

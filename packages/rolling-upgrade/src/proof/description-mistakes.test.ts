@@ -95,7 +95,7 @@ describe('a path without a value', () => {
 
   /** Reports the path as missing while a member is held up, which lasts two minutes from when `begins` first holds. */
   function holdUp(
-    blocks: 'start' | 'stop',
+    blocks: 'catch-up' | 'start' | 'stop',
     begins: (cluster: DescribedCluster) => boolean,
   ): DescribedCluster {
     const cluster = createCluster();
@@ -117,6 +117,46 @@ describe('a path without a value', () => {
     const cluster = holdUp('stop', ({ log }) => log.includes('send balancer'));
     expect(await cluster.upgrade()).toMatchObject(haltedFor(cause));
     expect(cluster.world.effects.has('stop-service')).toBe(false);
+  });
+
+  test('halts an upgrade whose replaced member cannot show that it has caught up', async () => {
+    const cluster = holdUp('catch-up', ({ log }) => log.includes('send warm kv-1'));
+    expect(await cluster.upgrade()).toMatchObject(haltedFor(cause));
+  });
+
+  /** Upgrades a cluster whose members read no marker until `forMs` after its write. */
+  async function hideMarker(forMs: number) {
+    const cluster = createCluster(2, ringRules(), { settings: { pollMs: 1_000 } });
+    const { scenario, world } = cluster;
+    const plan = await scenario.mustPlan('upgrade', '2');
+    const hands = scenario.hands();
+    const { driver } = hands.ports;
+    const observe = driver.look.bind(driver);
+    let writtenAt = Infinity;
+    const look: typeof observe = async (...given) => {
+      const seen = await observe(...given);
+      if (world.effects.has('save-snapshot')) writtenAt = Math.min(writtenAt, world.time.now);
+      if (world.time.now >= writtenAt + forMs) return seen;
+      const members = seen.members.map((one) => ({
+        ...one,
+        answer: { ...one.answer, sentinel: 'unread' as const },
+      }));
+      return { ...seen, members, missingPath: { because, blocks: 'marker' } };
+    };
+    Object.assign(driver, { look });
+    const end = await scenario.runOnce(plan, hands);
+    return { end, world, tookMs: world.time.now - writtenAt };
+  }
+
+  test('halts an upgrade whose marker no member reads, before its first stop', async () => {
+    const { end, world, tookMs } = await hideMarker(Infinity);
+    expect(end).toMatchObject(haltedFor(cause));
+    expect(tookMs).toBeLessThan(38_000);
+    expect(world.effects.has('stop-service')).toBe(false);
+  });
+
+  test('is outwaited for a marker, whose time begins with its write', async () => {
+    expect((await hideMarker(10_000)).end).toMatchObject({ outcome: 'done' });
   });
 
   test.each([

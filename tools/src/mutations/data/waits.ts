@@ -55,7 +55,8 @@ export const waitInvariants: readonly DataInvariant[] = [
       )('a finding expires', 'at < inspection.expiresAt', 'true', 'a finding expires'),
       mistakes('a path gets two elections', '2 * (electionTimeoutMs ?? queryMs) +', '', 'is outwaited for'),
       mistakes('every member lacks the value', 'messages.length < nodes.length', 'false', 'is outwaited for'),
-      mistakes('a member may recover for long', 'isNewCluster(situation.plan) ?', 'true ?', 'if it blocks'),
+      mistakes('a member may recover for long', 'isNewCluster(plan) ?', 'true ?', 'if it blocks'),
+      mistakes('a marker must be written', 'hasWrittenMarker(situation) ?', 'true ?', 'for a marker'),
       mistakes('a stop may change the answers', 'isUntouched(situation) ?', 'true ?', 'if it blocks'),
       mistakes(
         'an SSH timeout blames no drain',
@@ -95,6 +96,7 @@ export const waitInvariants: readonly DataInvariant[] = [
         '',
         'change the advice',
       ),
+      paths('a failed read blames no marker', "&& !('error' in marker)", '', 'no path is blamed'),
       paths('rows are alternatives', 'rows.includes(undefined)', 'first === undefined', 'no path is blamed'),
       paths(
         'a false check excuses a path',

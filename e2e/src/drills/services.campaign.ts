@@ -11,7 +11,7 @@ test.each([
   ['mongodb', []],
   ['cassandra', []],
   ['zookeeper', [passwords, 'revoke one login, and issue another']],
-  ['kafka', [passwords, 'take a backup', "damage every member's data, and restore", 'read each replica']],
+  ['kafka', [passwords, 'take a backup', "damage every member's data, and restore"]],
 ])('%s passes the recovery drill', async (service, skipped) => {
   expect(listSkipped(await runDrill(service))).toEqual(skipped);
 });

@@ -265,7 +265,8 @@ create:
 workload:
   write: { file: [kafka/client.py, kafka/write.py] }
   delete: { file: [kafka/client.py, kafka/delete.py] }
-  list: { file: [kafka/client.py, kafka/list.py] }
+  list: { file: [kafka/client.py, kafka/fetch.py, kafka/list.py] }
+  listFrom: member
   load: { file: [kafka/client.py, kafka/load.py] }
   # Kafka moves the partitions of a silent broker after 9 seconds.
   maxWritePause: 15s

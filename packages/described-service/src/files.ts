@@ -45,6 +45,7 @@ const releasedDigests: Readonly<Record<string, readonly string[]>> = {
     '773baa95e80829d7f2a17a496d7e7f1cb24b5c4620bba8c90daa9262fbe78c36',
     '66d482a2f81e058a28f75dc8ceb9505f23a4609b559d6eb03cbaf7685ce6f157',
     'e5a0840abd12212f04ebe78415af0161005708545f9b04424a7a9a4174a03da0',
+    '688fafeba6b871560e97ed634953d247c381e3fbf7172c1e4ca9e044db1d32c0',
   ],
   nomad: [
     '4ee38398d9fd55aee6024129433bd0e9afdf8e581fe5c06dcf927e219416fde7',

@@ -4,7 +4,7 @@ import os
 import sys
 import threading
 
-from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaError, KafkaException, Message, Producer, TopicPartition
+from confluent_kafka import KafkaError, KafkaException, Message, Producer
 from confluent_kafka.admin import AdminClient, NewTopic
 
 KEYS_TOPIC = os.environ["MOULT_KEY_PREFIX"] + "records"
@@ -50,7 +50,8 @@ def report_key(error: KafkaError | None, message: Message) -> None:
 
 def produce_keys(value: str | None) -> None:
     """Writes a record for each key from standard input, and reports its acknowledgement."""
-    create_topic(KEYS_TOPIC, {})
+    # The broker's own compression.type would hide the records from fetch.py.
+    create_topic(KEYS_TOPIC, {"compression.type": "uncompressed"})
     producer = start_producer({"on_delivery": report_key})
     for line in sys.stdin:
         producer.produce(KEYS_TOPIC, key=line.strip(), value=value)

@@ -1,20 +1,16 @@
-# Prints each key whose last record is not a tombstone. Moult ends the script if a partition cannot be read to its end.
-consumer = Consumer({**CONNECTION, "group.id": KEYS_TOPIC, "enable.auto.commit": False, "enable.partition.eof": True})
-topic = consumer.list_topics(KEYS_TOPIC, timeout=30).topics[KEYS_TOPIC]
+# Prints each key whose last record is not a tombstone, from the member's own replicas.
+admin = AdminClient(CONNECTION)
+cluster = admin.list_topics(KEYS_TOPIC, timeout=30)
+topic = cluster.topics[KEYS_TOPIC]
 if topic.error is not None:
     raise KafkaException(topic.error)
+(member,) = (broker.id for broker in cluster.brokers.values() if broker.host == os.environ["MOULT_ADDRESS"])
 
 # All records of a key are in one partition, so they arrive in order.
 is_stored = {}
-unread = set(topic.partitions)
-consumer.assign([TopicPartition(KEYS_TOPIC, partition, OFFSET_BEGINNING) for partition in unread])
-while unread:
-    message = consumer.poll()
-    if message.error() is None:
-        is_stored[message.key().decode()] = message.value() is not None
-    elif message.error().code() == KafkaError._PARTITION_EOF:
-        unread.discard(message.partition())
-    else:
-        raise KafkaException(message.error())
+for partition in topic.partitions.values():
+    # In a cluster of more than three nodes, a member has no replica of some partitions.
+    source = cluster.brokers[member if member in partition.replicas else partition.leader]
+    is_stored.update(Broker(source.host, source.port).read_records(KEYS_TOPIC, partition.id))
 
 print(*(key for key in is_stored if is_stored[key]), sep="\n")

@@ -90,6 +90,14 @@ export interface ClusterStatus {
       readonly message: string;
     }[];
   };
+  /** The nodes that may lack writes until they have compared their data with the other replicas. Absent if there are none. */
+  readonly dataRepairs?: readonly {
+    readonly node: string;
+    readonly state: 'deferred' | 'due' | 'running' | 'unknown';
+    readonly because: string;
+    /** The command that starts the data repair by hand. */
+    readonly command?: string;
+  }[];
   /** The nodes; empty if there is no cluster. */
   readonly nodes: readonly NodeStatus[];
   /** The step that continues a stopped run or repairs the cluster. Null if there is none. */

@@ -21,11 +21,13 @@ export function chooseNext(
   return step.command === 'backup' && step.args.includes('list') ? formatStep('restore') : null;
 }
 
-/** Whether `status` says that every member is healthy, the data is available, and nothing is unfinished. Pure. */
-export function reportsHealth({ situation, nodes, unfinished = [], data }: ClusterStatus): boolean {
+/** Whether `status` says that every member is healthy, the data is available, and no operation or data repair is unfinished. Pure. */
+export function reportsHealth(status: ClusterStatus): boolean {
+  const { situation, nodes, unfinished = [], dataRepairs = [], data } = status;
   return (
     situation === 'created' &&
     unfinished.length === 0 &&
+    dataRepairs.length === 0 &&
     nodes.length > 0 &&
     nodes.every(({ isHealthy }) => isHealthy) &&
     (data?.findings ?? []).every(({ severity }) => severity === 'warning')
@@ -33,13 +35,15 @@ export function reportsHealth({ situation, nodes, unfinished = [], data }: Clust
 }
 
 /** Says why `status` does not report health, and what it advises. Pure. */
-export function describeTrouble({ situation, nodes, unfinished = [], data, next }: ClusterStatus): string {
+export function describeTrouble(status: ClusterStatus): string {
+  const { situation, nodes, unfinished = [], dataRepairs = [], data, next } = status;
   return [
     ...(situation === 'created' ? [] : [`the cluster is ${situation}`]),
     ...unfinished.map(({ message }) => message),
     ...nodes
       .filter(({ isHealthy }) => !isHealthy)
       .map(({ node, problems }) => `${node}: ${problems?.[0]?.message ?? 'unhealthy'}`),
+    ...dataRepairs.map(({ node, state, because }) => `${node} owes a data repair (${state}): ${because}`),
     ...(data?.findings ?? []).map(({ message }) => message),
     `next: ${next?.text ?? 'none'}`,
   ].join('; ');

@@ -143,6 +143,12 @@ test('an unhealthy member without advice fails the drill', async () => {
   expect(await playFailing()).toContain('status advises no command: kv-2: unhealthy; next: none');
 });
 
+test('a data repair that stays owed fails the drill', async () => {
+  const owed = { node: 'kv-2', state: 'due', because: 'it was out' } as const;
+  cluster.afterCommand('replace', () => void (cluster.dataRepairs = [owed]));
+  expect(await playFailing()).toContain('status advises no command: kv-2 owes a data repair (due)');
+});
+
 test('a command that fails and leaves the cluster healthy fails the drill', async () => {
   cluster.commands['backup'] = () => ({ exitCode: 1 });
   expect(await playFailing()).toContain('backup has not succeeded');

@@ -37,6 +37,13 @@ export const drillInvariants: readonly DataInvariant[] = [
         test: [story, 'a revoked login that a restore revives'],
       },
       {
+        rule: "an application lacks the operator's secrets",
+        file: source('key-value-clients'),
+        find: 'secrets: refuse',
+        put: 'secrets: () => Promise.resolve(new Map())',
+        test: [source('key-value-clients.test'), "that needs the operator's"],
+      },
+      {
         rule: 'a loss excuses no earlier write',
         file: source('expected-data'),
         find: 'acknowledgedAt >= from &&',

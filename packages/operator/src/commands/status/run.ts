@@ -65,7 +65,12 @@ export async function runProvisioned(
       ? readReleaseBackup(session)
       : readMonitoring(session, chooseBackupLimit(definition), archive));
     const warned = { ...cluster, warnings: [...(cluster.warnings ?? []), ...warnings] };
-    const reported = { ...(cluster.data && { data: cluster.data }), ...(overrides && { overrides }) };
+    const { data, dataRepairs } = cluster;
+    const reported = {
+      ...(data && { data }),
+      ...(dataRepairs && { dataRepairs }),
+      ...(overrides && { overrides }),
+    };
     return { ...details, cluster: warned, ...monitoring, ...reported };
   };
   const status = await printClusterStatus({

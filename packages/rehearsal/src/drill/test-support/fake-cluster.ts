@@ -32,6 +32,7 @@ export class FakeCluster {
   oldestServed = 0;
   clientsOpened = 0;
   canDelete = true;
+  dataRepairs: NonNullable<ClusterStatus['dataRepairs']> = [];
   readonly omissions: DrillClients['omissions'][number][] = [];
   service: object = everyCapability;
   readonly stop: AbortController = new AbortController();
@@ -114,6 +115,7 @@ export class FakeCluster {
       Promise.resolve({
         situation: 'created',
         run: null,
+        dataRepairs: this.dataRepairs,
         nodes: nodes.map((node) => ({ node, instance: '', version: '', isHealthy: !this.faulty.has(node) })),
         next: [...this.faulty.values()][0] ?? null,
       } satisfies ClusterStatus),

@@ -8,7 +8,7 @@ const files = { password: 'issued' };
 function tryLogin(reach: (connection: WorkloadConnection) => Promise<unknown>) {
   const target = (member: string) =>
     ({ member, put: () => Promise.resolve({ kind: 'ok', result: null }) }) as unknown as KvTarget;
-  const workload = { target, setUp: async (connection) => void (await reach(connection)) } as Workload;
+  const workload = { target, setUp: reach } as unknown as Workload;
   const route = {
     serviceAddresses: new Map([['kv-1', '10.0.0.1']]),
     dial: () => Promise.resolve('dialled'),

@@ -76,7 +76,8 @@ test('a check that fits no member halts an upgrade once the first node is back',
   await cluster.build();
   const { said, haltedAt } = await runUntilHalt(team, apply, 3);
   expect(said).toMatch(/halted at .*keystore\.moult\.yaml: caughtUp check 1: .*backlog/);
-  const startedAt = await findFactTime('start-service', 'effect-done');
+  expect(said).toMatch(/^next: .* abort dev/m);
+  const startedAt = await findFactTime('prove', 'step-started');
   expectPromptHalt('apply, catching up', haltedAt - startedAt - twoElectionsMs);
   await team.moult(abort, 3);
 });

@@ -4,7 +4,9 @@ cluster = admin.list_topics(KEYS_TOPIC, timeout=30)
 topic = cluster.topics[KEYS_TOPIC]
 if topic.error is not None:
     raise KafkaException(topic.error)
-(member,) = (broker.id for broker in cluster.brokers.values() if broker.host == os.environ["MOULT_ADDRESS"])
+member = next((broker.id for broker in cluster.brokers.values() if broker.host == os.environ["MOULT_ADDRESS"]), None)
+if member is None:
+    sys.exit("the cluster does not list this broker as running")
 
 # All records of a key are in one partition, so they arrive in order.
 is_stored = {}

@@ -45,10 +45,10 @@ export function haltForFailures(situation: Situation, waiting: Waiting): Halt | 
   const halt = haltFor(situation, { subject, step, because, evidence: [...causes, ...waiting.open] });
   // A run stops no member once its description has changed, and no member needs a repair.
   if (isDescriptionMistake(halt)) {
-    const next = halt.next.map((one) =>
-      one.command === 'abort' ? { ...one, when: one.when + toCorrect } : one,
-    );
-    return { ...halt, next };
+    const aborts = halt.next
+      .filter(({ command }) => command === 'abort')
+      .map((abort) => ({ ...abort, when: abort.when + toCorrect }));
+    return { ...halt, next: [...aborts, ...halt.next.filter(({ command }) => command !== 'abort')] };
   }
   const others = failures.flatMap(({ node }) => (node === subject ? [] : node)).join(', ');
   if (others === '') return halt;

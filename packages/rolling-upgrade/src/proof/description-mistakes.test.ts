@@ -121,7 +121,9 @@ describe('a path without a value', () => {
 
   test('halts an upgrade whose replaced member cannot show that it has caught up', async () => {
     const cluster = holdUp('catch-up', ({ log }) => log.includes('send warm kv-1'));
-    expect(await cluster.upgrade()).toMatchObject(haltedFor(cause));
+    const end = await cluster.upgrade();
+    expect(end).toMatchObject(haltedFor(cause));
+    expect(end).toHaveProperty('halt.next.0.when', expect.stringContaining('correct the description'));
   });
 
   /** Upgrades a cluster whose members read no marker until `forMs` after its write. */

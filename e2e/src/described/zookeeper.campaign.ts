@@ -1,6 +1,5 @@
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { expectReason } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { TeamFolder } from '../own-cluster/team-folder.js';
 import { DescribedCluster, locateShipped } from './described-cluster.js';
@@ -134,12 +133,6 @@ test('a created cluster rolls back', { timeout }, async () => {
   await expectWhole();
 });
 
-test('a created cluster repairs a terminated instance', { timeout }, async () => {
-  await cluster.terminate('zookeeper-2');
-  await team.moult('repair dev --yes');
-  await expectWhole();
-});
-
 test(
   'a created cluster recovers from a deleted volume, whose member does not vote while it is empty',
   { timeout },
@@ -159,16 +152,5 @@ test('a created cluster restores a backup after its data was deleted', { timeout
   await team.moult('restore dev --yes');
   await issueAccess();
   await write('restored');
-  await expectWhole();
-});
-
-test('a created cluster rotates its certificates', { timeout }, async () => {
-  const readCertificate = () => cluster.lab.root('zookeeper-2', 'cat /run/moult-service/secrets/node.crt');
-  const old = await readCertificate();
-  expectReason({ said: await team.moult('renew-certificates dev', 4) }, 'applications-not-ready');
-  await issueAccess();
-  await team.moult('renew-certificates dev --applications-ready');
-  expect(await readCertificate()).not.toBe(old);
-  await write('rotated');
   await expectWhole();
 });

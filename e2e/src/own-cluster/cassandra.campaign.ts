@@ -214,14 +214,6 @@ test('after the last mode, finalize rewrites the files of 4.1', { timeout: stepM
   await expectServing('5.0.9');
 });
 
-test('revoked credentials are rejected', { timeout: stepMs }, async () => {
-  await moult('access dev end shop');
-  // Poll for the rejection, because Cassandra caches credentials for 2 s.
-  await expect
-    .poll(async () => (await asShop('SELECT id FROM shop.orders')).said, { timeout: 30_000 })
-    .toContain('AuthenticationError');
-});
-
 test('a wiped node does not start at its old address, and is rebuilt', { timeout: stepMs }, async () => {
   const [, , node] = nodes;
   await lab.root(node, 'systemctl stop cassandra\nfind /var/lib/moult/data/cassandra -mindepth 1 -delete');

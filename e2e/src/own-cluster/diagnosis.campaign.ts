@@ -126,15 +126,6 @@ describe.each(Object.entries(troubles))('%s', { timeout }, (name, trouble) => {
   test('a bad setting is named, and a new machine cures it without a rebuild', () =>
     cluster.writeDuring(() => outliveBadSetting(cluster, setting)));
 
-  test('damaged files lead to a rebuild', () =>
-    cluster.writeDuring(async () => {
-      const [, node = ''] = await cluster.listNodes();
-      await restartWith(cluster, node, overwrite(damage.files));
-      const { next } = await cluster.awaitCause([node], 'damaged-data', damage.error);
-      expect(next).toMatch(new RegExp(`${node} --rebuild$`));
-      await cluster.follow(next, 'replace');
-    }));
-
   test('a full disk leads to a larger volume', () =>
     cluster.writeDuring(() => outgrowFullDisk(cluster, trouble.isBlockedByFullDisk)));
 

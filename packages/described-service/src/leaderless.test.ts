@@ -95,6 +95,7 @@ describe('observing', () => {
   });
 
   test('a shared call is sent once, avoids the current node, and goes to another member if it fails', async () => {
+    cluster.marker = '{"value":"plan-1 written"}';
     const ask = {
       ...ledger.ask,
       all: { run: ['test', '{address}', '!=', '10.0.0.2'], as: 'text', shared: true },
@@ -108,6 +109,7 @@ describe('observing', () => {
   });
 
   test('a run checks only its current node, and a plan warns of every node', async () => {
+    cluster.marker = '{"value":"plan-1 written"}';
     const checklist = {
       ask: { more: { get: '/more' } },
       checks: [{ that: 'status.index > 40', otherwise: 'it lags', show: 'status.id' }],

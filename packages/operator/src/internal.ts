@@ -31,7 +31,7 @@ export type { BackupList } from './commands/backup/run.js';
 export type { LaterEvent } from './commands/journal/index.js';
 export { type Outputs, parametersOf } from './provisioned/rollout/outputs.js';
 export { removeEnvironment } from './commands/destroy/remove-environment.js';
-export { type ClusterSession } from './provisioned/session/cluster-session.js';
+export { type ClusterSession, secretsOf } from './provisioned/session/cluster-session.js';
 export { setUpAccount } from './commands/setup/setup.js';
 export {
   type KeptEnvironment,

@@ -48,3 +48,10 @@ export function describeTrouble(status: ClusterStatus): string {
     `next: ${next?.text ?? 'none'}`,
   ].join('; ');
 }
+
+/** The options with which one of these lines advises a command. Null if none advises it. Pure. */
+export function findAdvisedOptions(said: readonly string[], { text }: NextStep): readonly string[] | null {
+  const rest = said.find((line) => line.includes(text))?.split(text)[1];
+  if (rest === undefined) return null;
+  return /^( --\S+( [^\s-]\S*)?)*/.exec(rest)?.[0].match(/\S+/g) ?? [];
+}

@@ -1,4 +1,5 @@
 import type { Check } from '@moult/report/internal';
+import { spanText } from '@moult/rolling-upgrade/internal';
 import type { Answer } from '@moult/service';
 import type { ExpectedData, Request } from './expected-data.js';
 import type { ReplicaCopies } from './ports.js';
@@ -9,6 +10,10 @@ export const checkNames = {
   application: 'the application works',
   data: 'every replica has every acknowledged write and delete',
   logins: 'every listed login works, and every revoked one fails',
+  secrets: 'the rotation replaces secrets',
+  authority: 'the old CA no longer verifies the members',
+  backup: 'the backup is not older than its command',
+  pause: 'the application writes while at most one member is out',
 } as const;
 
 /** Compares the replicas with the acknowledged requests. Pure. */
@@ -99,6 +104,44 @@ export function judgeLogins(listed: readonly string[], attempts: readonly LoginA
   ];
   if (faults.length > 0) return { name, held: 'no', evidence: [...new Set(faults)].join('; ') };
   if (working.length === 0) return { name, held: 'no', evidence: 'no login is listed' };
-  const refused = revoked.length === 0 ? '' : `; refused: ${revoked.join(', ')}`;
-  return { name, held: 'yes', evidence: `working: ${working.join(', ')}${refused}` };
+  const refusals = new Map(
+    attempts.flatMap(({ application, answer }) =>
+      answer.kind === 'ok' ? [] : [[application, `; refused: ${application} (${answer.because})`] as const],
+    ),
+  );
+  return { name, held: 'yes', evidence: `working: ${working.join(', ')}${[...refusals.values()].join('')}` };
+}
+
+/** Checks that a rotation has changed a stored secret. Pure. */
+export function judgeRotation(
+  before: ReadonlyMap<string, string>,
+  after: ReadonlyMap<string, string>,
+): Check {
+  const changed = [...after].flatMap(([name, value]) => ((before.get(name) ?? value) === value ? [] : name));
+  const evidence = `changed: ${changed.join(', ') || 'no stored secret'}`;
+  return { name: checkNames.secrets, held: changed.length > 0 ? 'yes' : 'no', evidence };
+}
+
+/** Checks the answers to a client that trusts only the CA from before a rotation. Pure. */
+export function judgeOldAuthority(answers: readonly Answer<null>[]): Check {
+  const [first] = answers;
+  if (first === undefined || first.kind === 'ok' || answers.some(({ kind }) => kind === 'ok'))
+    return { name: checkNames.authority, held: 'no', evidence: 'a client with only the old CA can write' };
+  return { name: checkNames.authority, held: 'yes', evidence: first.because };
+}
+
+/** Safety rule: a restore may lose the writes after the time of its backup, so that time must not precede the command. Pure. */
+export function judgeBackupTime(at: string | undefined, began: number): Check {
+  const held = at !== undefined && Date.parse(at) >= began ? 'yes' : 'no';
+  const evidence = `the command began at ${new Date(began).toISOString()}, and the newest backup is of ${at ?? 'no time'}`;
+  return { name: checkNames.backup, held, evidence };
+}
+
+/** The longest write pause (ms) while a quorum runs. The slowest known failover, that of PostgreSQL, may take 50 s. */
+const maxPauseMs = 60_000;
+
+/** Checks the write pause of a step in which a quorum kept running. Pure. */
+export function judgeWritePause(pauseMs: number): Check {
+  const evidence = `the longest pause was ${spanText(pauseMs)}`;
+  return { name: checkNames.pause, held: pauseMs <= maxPauseMs ? 'yes' : 'no', evidence };
 }

@@ -1,10 +1,13 @@
 import type { Check } from '@moult/report/internal';
 import type { ClientCredentials } from '@moult/service';
-import { judgeLogins, type LoginAttempt } from './checks.js';
+import { judgeLogins, judgeOldAuthority, type LoginAttempt } from './checks.js';
 import type { DrillClients, DrillOperator } from './ports.js';
 
 /** The file of `access issue` with which a client verifies the members. */
 const authorityFile = 'ca.pem';
+
+/** Safety rule: a single failure may be a timeout, so a login counts as refused only if this many attempts fail. */
+const refusals = 3;
 
 /** The files that the drill's applications have received. */
 export class Logins {
@@ -35,8 +38,8 @@ export class Logins {
     return files;
   }
 
-  async issue(application: string): Promise<void> {
-    const files = await this.#operator.issueAccess(application);
+  async issue(application: string, options?: readonly string[]): Promise<void> {
+    const files = await this.#operator.issueAccess(application, options);
     this.#issued.set(application, [...(this.#issued.get(application) ?? []), files]);
   }
 
@@ -69,16 +72,27 @@ export class Logins {
     const attempts = [...this.#issued].flatMap(([application, all]) => {
       const isRevoked = this.#revoked.has(application);
       if (scope === 'listed' && !isRevoked && !listed.includes(application)) return [];
-      return (isRevoked ? all : all.slice(-1)).map(async (files): Promise<readonly LoginAttempt[]> => {
-        this.#attempts += 1;
-        const key = `${this.#clients.prefix}login-${String(this.#attempts)}`;
-        return (await this.#clients.tryLogin(files, key)).map((answer) => ({
-          application,
-          isRevoked,
-          answer,
-        }));
-      });
+      const tried = isRevoked
+        ? all.flatMap((files) => Array.from({ length: refusals }, () => files))
+        : all.slice(-1);
+      return tried.map(async (files): Promise<readonly LoginAttempt[]> =>
+        (await this.#tryLogin(files)).map((answer) => ({ application, isRevoked, answer })),
+      );
     });
     return judgeLogins(listed, (await Promise.all(attempts)).flat());
+  }
+
+  /** Writes with an application's newest files, but with the CA of its `earlier` ones. Null if those have none. */
+  async checkOldAuthority(application: string, earlier: ClientCredentials): Promise<Check | null> {
+    const authority = earlier[authorityFile];
+    if (authority === undefined) return null;
+    return judgeOldAuthority(
+      await this.#tryLogin({ ...this.requireFiles(application), [authorityFile]: authority }),
+    );
+  }
+
+  #tryLogin(files: ClientCredentials): ReturnType<DrillClients['tryLogin']> {
+    this.#attempts += 1;
+    return this.#clients.tryLogin(files, `${this.#clients.prefix}login-${String(this.#attempts)}`);
   }
 }

@@ -1,12 +1,8 @@
 import { parseStep } from '@moult/cli/internal';
-import { definedHints } from '@moult/operator/internal';
+import { type ClusterSession, definedHints, secretsOf } from '@moult/operator/internal';
 import { ClusterError, type NextStep } from '@moult/operator/internal/api';
 import { type ClusterCaller, createClusterCommands, execute } from '@moult/operator/internal/cluster';
-import {
-  createDerivedCaller,
-  type DerivedDefinition,
-  type ThrowawayAccess,
-} from '../scenario/derived-cluster.js';
+import { createDerivedCaller, type DerivedDefinition } from '../scenario/derived-cluster.js';
 import type { CommandEnd, DrillOperator } from './ports.js';
 
 /** The options of `access issue` that let an application write the drill's keys. */
@@ -15,7 +11,7 @@ export type AccessScope = Readonly<Partial<Record<'defaultPrefix' | 'prefix', st
 /** Opens the commands of the drill's cluster. Their advice is spelled as in a real environment, so that it can be followed. */
 export async function openOperator(
   derived: DerivedDefinition,
-  session: ThrowawayAccess,
+  session: ClusterSession,
   scope: AccessScope,
 ): Promise<DrillOperator> {
   const place = { cluster: derived.definition.name, environment: session.config.environment };
@@ -25,7 +21,19 @@ export async function openOperator(
   return {
     ...cluster,
     formatStep: (command, args) => hints.other(command, args),
-    issueAccess: async (application) => (await cluster.issueAccess(application, scope)).files,
+    issueAccess: async (application, options = []) => {
+      const { request } = await parseStep(
+        hints.other('access', ['issue', application, ...options].join(' ')),
+      );
+      return (await cluster.issueAccess(application, options.length === 0 ? scope : request)).files;
+    },
+    readSecrets: async () => {
+      const { nodes, operators } = secretsOf(session);
+      const stored = await Promise.all(
+        [nodes, operators].map(async (store) => [...(await store.read(await store.list()))]),
+      );
+      return new Map(stored.flat());
+    },
     run: async (step) => {
       const said: string[] = [];
       const say = (line: string): void => {

@@ -1,7 +1,8 @@
 import type { DrillStep, PlayedStep } from '@moult/report/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
+import { judgeWritePause } from './checks.js';
 import { measureWritePause } from './expected-data.js';
-import { CheckFailed, type DrillParts, Stage } from './stage.js';
+import { CheckFailed, createStepLog, type DrillParts, Stage } from './stage.js';
 import { type Step, story } from './story.js';
 
 /** Plays the recovery drill on a healthy cluster. A step that does not pass ends it. Rejects after an interrupt. */
@@ -25,26 +26,29 @@ function hasPassed(step: DrillStep): boolean {
   return step.kind === 'skipped' || step.checks.every(({ held }) => held === 'yes');
 }
 
-async function playStep({ name, play }: Step, stage: Stage): Promise<PlayedStep> {
+async function playStep({ name, play, stopsWrites }: Step, stage: Stage): Promise<PlayedStep> {
   const { clock, signal, beginPhase } = stage.parts;
   beginPhase(name);
-  stage.log = { actions: [], succeeded: [], checks: [], healthyAt: null };
+  stage.log = createStepLog();
   const { log } = stage;
   const began = clock.now();
+  const { requests } = stage.application;
+  const measurePause = (): number =>
+    measureWritePause(requests, Math.max(began, requests[0]?.start ?? began), clock.now());
   try {
     await play(stage);
+    if (stopsWrites !== true) stage.record(judgeWritePause(measurePause()));
   } catch (error) {
     signal.throwIfAborted();
     if (!(error instanceof CheckFailed))
       log.checks.push({ name: 'the step ran to its end', held: 'undecided', evidence: errorMessage(error) });
   }
-  const { requests } = stage.application;
   return {
     kind: 'played',
     name,
     actions: log.actions,
-    recoveryMs: log.healthyAt === null ? null : log.healthyAt - began,
-    writePauseMs: measureWritePause(requests, Math.max(began, requests[0]?.start ?? began), clock.now()),
+    recoveryMs: log.healthyAt === null ? null : log.healthyAt - began - log.checkingMs,
+    writePauseMs: measurePause(),
     checks: log.checks,
   };
 }

@@ -21,8 +21,10 @@ export interface DrillOperator extends Pick<Cluster, 'listAccess' | 'listBackups
   readonly formatStep: (command: string, args?: string) => NextStep;
   /** Runs a command as it is spelled, and answers its prompt with yes. Rejects only after an interrupt. */
   readonly run: (step: NextStep) => Promise<CommandEnd>;
-  /** Runs `access issue`, and returns its files. */
-  readonly issueAccess: (application: string) => Promise<ClientCredentials>;
+  /** Runs `access issue` with these options, and returns its files. Without options, it grants the drill's keys. */
+  readonly issueAccess: (application: string, options?: readonly string[]) => Promise<ClientCredentials>;
+  /** Reads the stored secrets of the cluster, by name. */
+  readonly readSecrets: () => Promise<ReadonlyMap<string, string>>;
 }
 
 /** The faults of the story. Each resolves once it has taken effect. */

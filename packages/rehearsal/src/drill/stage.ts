@@ -3,7 +3,7 @@ import type { Check, PlayedStep } from '@moult/report/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { DeadlinePassed, poll, type PollOptions, type ServiceDefinition } from '@moult/service';
 import { sleepOn, type TrafficClock } from '../traffic/clock.js';
-import { chooseNext, describeTrouble, isAction, reportsHealth } from './advice.js';
+import { chooseNext, describeTrouble, findAdvisedOptions, isAction, reportsHealth } from './advice.js';
 import { Application } from './application.js';
 import { checkNames, judgeApplication, judgeData, judgeProgress } from './checks.js';
 import { type AnnouncedLoss, deriveExpectedData } from './expected-data.js';
@@ -52,6 +52,13 @@ interface StepLog {
   readonly checks: Check[];
   /** When Moult last began to report health. */
   healthyAt: number | null;
+  /** The time (ms) of the checks between a command and `status`, which is no part of the recovery. */
+  checkingMs: number;
+}
+
+/** The record of a step that has just begun. */
+export function createStepLog(): StepLog {
+  return { actions: [], succeeded: [], checks: [], healthyAt: null, checkingMs: 0 };
 }
 
 /** Plays the operator and the application of a drill, and judges what Moult reports. */
@@ -60,7 +67,7 @@ export class Stage implements AsyncDisposable {
   readonly application: Application;
   readonly logins: Logins;
   readonly #losses: AnnouncedLoss[] = [];
-  log: StepLog = { actions: [], succeeded: [], checks: [], healthyAt: null };
+  log: StepLog = createStepLog();
   /** The backup that the story has taken. */
   backup: ClusterBackup | null = null;
 
@@ -108,6 +115,7 @@ export class Stage implements AsyncDisposable {
         if (reportsHealth(status)) await this.#judge();
         if (!isAction(next)) return;
       }
+      this.#refuseRepeatedRepair(next);
       followed.push(next.text);
       const end = await this.run(next);
       next = chooseNext(end, this.parts.operator.formatStep);
@@ -119,15 +127,17 @@ export class Stage implements AsyncDisposable {
   async run(step: NextStep): Promise<CommandEnd> {
     const { operator, clock, say } = this.parts;
     say(step.text);
+    const began = clock.now();
     const end = await operator.run(step);
     const { exitCode, message } = end;
     if (message !== null) say(`exit code ${exitCode}: ${message}`);
     this.log.actions.push({ text: step.text, exitCode, ...(message !== null && { message }) });
     if (exitCode === 0) this.log.succeeded.push(step);
-    // Safety rule: writes may be missing only if Moult has named the time of their loss before it asked for confirmation.
+    // Safety rule: writes may be missing only if Moult has named the time of their loss before it asked for confirmation. The damaged
+    // members acknowledge nothing, so a request that begins after the command belongs to the restored cluster.
     const at = this.backup?.at;
     if (step.command === 'restore' && at !== undefined && end.announced.some((line) => line.includes(at)))
-      this.#losses.push({ from: Date.parse(at), to: clock.now() });
+      this.#losses.push({ from: Date.parse(at), to: began });
     await this.#obey(end);
     return end;
   }
@@ -136,29 +146,40 @@ export class Stage implements AsyncDisposable {
   async awaitWrites(count: number): Promise<void> {
     const since = this.parts.clock.now();
     const check = await this.#settle(() => Promise.resolve(judgeProgress(this.application, since, count)));
-    if (check.held !== 'yes') this.#record(check);
+    if (check.held !== 'yes') this.record(check);
+  }
+
+  /** Safety rule: a repair that has reported success must not be needed again. */
+  #refuseRepeatedRepair({ command, text }: NextStep): void {
+    const isRepair = command === 'replace' || command === 'restore';
+    if (isRepair && this.log.succeeded.some((step) => step.text === text))
+      this.#fail(`a command has reported success, and is advised again: ${text}`);
   }
 
   /** Safety rule: an application gets new files or a restart only if the command has asked for that. */
   async #obey({ exitCode, reasons, said }: CommandEnd): Promise<void> {
-    const { operator, service } = this.parts;
+    const { operator, service, clock } = this.parts;
     const hasSaid = (text: string | undefined): boolean =>
       text !== undefined && said.some((line) => line.includes(text));
     const isPaused = reasons.includes('applications-not-ready');
-    const named = this.logins.applications.filter((application) =>
-      hasSaid(operator.formatStep('access', `issue ${application}`).text),
+    const named = new Map(
+      this.logins.applications.flatMap((application) => {
+        const options = findAdvisedOptions(said, operator.formatStep('access', `issue ${application}`));
+        return options === null ? [] : [[application, options] as const];
+      }),
     );
+    const checkedFrom = clock.now();
     // New logins would hide a dead one that is listed.
-    if (exitCode === 0 && named.length > 0)
-      this.#record(await this.#settle(() => this.logins.check('listed')));
-    for (const application of named) {
+    if (exitCode === 0 && named.size > 0) this.record(await this.#settle(() => this.logins.check('listed')));
+    this.log.checkingMs += clock.now() - checkedFrom;
+    for (const [application, options] of named) {
       this.note(`${application} gets new files, as advised`);
-      await this.logins.issue(application);
+      await this.logins.issue(application, options);
     }
     const hasNewAuthority = isPaused && (await this.logins.distributeAuthority());
     if (hasNewAuthority) this.note('the applications get the new CA, as advised');
     // The files that a paused rotation asks for are meant for new instances. Running ones keep theirs.
-    if (hasNewAuthority || (!isPaused && named.includes(writer)) || hasSaid(service.backup?.clientRestart)) {
+    if (hasNewAuthority || (!isPaused && named.has(writer)) || hasSaid(service.backup?.clientRestart)) {
       this.note('the application is restarted, as advised');
       await this.startApplication();
     }
@@ -189,10 +210,10 @@ export class Stage implements AsyncDisposable {
     const readAt = this.parts.clock.now();
     // Safety rule: a key is deleted only after a check has seen it, and not during a check, because a delete would hide its loss.
     this.application.deletableBefore = -Infinity;
-    this.#record(await this.#settle(() => this.#checkData(readAt)));
+    this.record(await this.#settle(() => this.#checkData(readAt)));
     this.application.deletableBefore = readAt;
-    this.#record(await this.#settle(() => Promise.resolve(judgeApplication(this.application, since))));
-    this.#record(await this.#settle(() => this.logins.check('all')));
+    this.record(await this.#settle(() => Promise.resolve(judgeApplication(this.application, since))));
+    this.record(await this.#settle(() => this.logins.check('all')));
   }
 
   async #checkData(readAt: number): Promise<Check> {
@@ -237,7 +258,8 @@ export class Stage implements AsyncDisposable {
     };
   }
 
-  #record(check: Check): void {
+  /** Adds a check to the step, and ends the step unless it has passed. */
+  record(check: Check): void {
     this.log.checks.push(check);
     if (check.held !== 'yes') throw new CheckFailed(check.evidence);
   }

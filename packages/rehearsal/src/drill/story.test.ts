@@ -132,10 +132,66 @@ test('a write from before the backup that a restore loses fails the drill', asyn
 });
 
 test('advice that goes in circles fails the drill, and the later steps are skipped', async () => {
-  cluster.commands['replace'] = () => undefined;
+  cluster.commands['replace'] = () => ({ exitCode: 4 });
   const steps = await cluster.play();
   expect(judge(steps).causes[0]?.says).toContain('the advice does not end');
   expect(describeSteps(steps).at(-1)).toContain('skipped, because an earlier step has not passed');
+});
+
+test('a repair that reports success and is advised again fails the drill', async () => {
+  cluster.commands['replace'] = () => undefined;
+  expect(await playFailing()).toContain('has reported success, and is advised again: moult replace kv-2');
+});
+
+test('a revoked login that works fails the drill, although every other attempt times out', async () => {
+  let attempts = 0;
+  cluster.commands['access'] = () => void cluster.listed.delete('leaver');
+  cluster.isTimedOut = ({ password }) =>
+    password === '2' && !cluster.listed.has('leaver') && (attempts += 1) % 2 === 1;
+  expect(await playFailing()).toContain('leaver is revoked, but can write');
+});
+
+test('a write that is lost while the restore is still running fails the drill', async () => {
+  cluster.lingerMs.set('restore', 10_000);
+  cluster.afterCommand('restore', () => {
+    const keys = cluster.replicas.get('kv-3');
+    cluster.clock.after(5_000, () => keys?.delete([...keys].at(-1) ?? ''));
+    return undefined;
+  });
+  expect(await playFailing()).toMatch(/and restore: .*1 of \d+ written keys are missing/);
+});
+
+test('a backup that is dated before its command fails the drill', async () => {
+  cluster.backdateMs = 3_000;
+  expect(await playFailing()).toContain('the backup is not older than its command');
+});
+
+test('a rotation that changes no password fails the drill', async () => {
+  cluster.afterCommand('renew-certificates', () => void cluster.secrets.set('password', 'old'));
+  expect(await playFailing()).toMatch(/rotate the passwords: .*changed: no stored secret/);
+});
+
+test('a rotation after which the members keep their certificates fails the drill', async () => {
+  cluster.afterCommand('renew-certificates', () => void (cluster.signer = 'old'));
+  expect(await playFailing()).toContain('a client with only the old CA can write');
+});
+
+test('an application that is locked out for minutes during a repair fails the drill', async () => {
+  cluster.lingerMs.set('replace', 120_000);
+  cluster.afterCommand('replace', () => {
+    cluster.oldestServed = Infinity;
+    cluster.clock.after(90_000, () => (cluster.oldestServed = 0));
+    return undefined;
+  });
+  expect(await playFailing()).toMatch(/terminate an instance: .*the longest pause was 1 min 30 s/);
+});
+
+test('a login is issued again with the options that the advice has', async () => {
+  cluster.afterCommand('restore', () => ({
+    said: ['Run moult access issue joiner --prefix keys --days 7 soon.'],
+  }));
+  await cluster.play();
+  expect(cluster.issuedWith.get('joiner')).toEqual(['--prefix', 'keys', '--days', '7']);
 });
 
 test('an unhealthy member without advice fails the drill', async () => {

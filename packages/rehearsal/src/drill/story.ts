@@ -1,3 +1,4 @@
+import { judgeBackupTime, judgeRotation } from './checks.js';
 import { type DrillParts, type Stage, writer } from './stage.js';
 
 /** One step of the recovery drill. */
@@ -5,6 +6,8 @@ export interface Step {
   readonly name: string;
   /** Says which capability the service lacks for this step; null if it lacks none. */
   readonly findObstacle?: (service: DrillParts['service']) => string | null;
+  /** Set if most members are out in this step, so that its write pause has no limit. */
+  readonly stopsWrites?: true;
   readonly play: (stage: Stage) => Promise<void>;
 }
 
@@ -27,7 +30,7 @@ const findBackupObstacle: Step['findObstacle'] = ({ backup }) =>
 export const story: readonly Step[] = [
   { name: 'start the application', play: startApplication },
   { name: 'terminate an instance', play: terminateInstance },
-  { name: 'cut the power while a member is out', play: failTwice },
+  { name: 'cut the power while a member is out', stopsWrites: true, play: failTwice },
   {
     name: "damage one member's data",
     findObstacle: ({ rebuild }) => (rebuild === undefined ? 'the service cannot rebuild a member' : null),
@@ -36,7 +39,7 @@ export const story: readonly Step[] = [
   {
     name: 'rotate the certificates',
     findObstacle: ({ rotations }) => (rotations === undefined ? 'the cluster has no certificates' : null),
-    play: (stage) => stage.complete('renew-certificates'),
+    play: rotateCertificates,
   },
   {
     name: 'rotate the passwords',
@@ -44,11 +47,16 @@ export const story: readonly Step[] = [
       (provisioning?.passwords ?? access?.renewPasswords) === undefined
         ? 'the service has no passwords that Moult rotates'
         : null,
-    play: (stage) => stage.complete('renew-certificates', '--passwords'),
+    play: (stage) => rotateSecrets(stage, '--passwords'),
   },
   { name: 'take a backup', findObstacle: findBackupObstacle, play: takeBackup },
   { name: 'revoke one login, and issue another', findObstacle: findLoginObstacle, play: changeLogins },
-  { name: "damage every member's data, and restore", findObstacle: findBackupObstacle, play: restoreBackup },
+  {
+    name: "damage every member's data, and restore",
+    findObstacle: findBackupObstacle,
+    stopsWrites: true,
+    play: restoreBackup,
+  },
 ];
 
 async function startApplication(stage: Stage): Promise<void> {
@@ -91,10 +99,27 @@ async function damageMember(stage: Stage): Promise<void> {
   await stage.recover();
 }
 
+async function rotateCertificates(stage: Stage): Promise<void> {
+  const earlier = stage.logins.requireFiles(writer);
+  await rotateSecrets(stage);
+  const check = await stage.logins.checkOldAuthority(writer, earlier);
+  if (check !== null) stage.record(check);
+}
+
+/** `status` logs in with the stored secrets, so its health shows that the members accept the new ones. */
+async function rotateSecrets(stage: Stage, option?: string): Promise<void> {
+  const { readSecrets } = stage.parts.operator;
+  const before = await readSecrets();
+  await stage.complete('renew-certificates', option);
+  stage.record(judgeRotation(before, await readSecrets()));
+}
+
 async function takeBackup(stage: Stage): Promise<void> {
+  const began = stage.parts.clock.now();
   await stage.complete('backup');
   const backups = await stage.parts.operator.listBackups();
   stage.backup = backups.toSorted((a, b) => a.at.localeCompare(b.at)).at(-1) ?? null;
+  stage.record(judgeBackupTime(stage.backup?.at, began));
 }
 
 async function changeLogins(stage: Stage): Promise<void> {

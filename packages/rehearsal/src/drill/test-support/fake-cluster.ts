@@ -1,6 +1,7 @@
 import type { ClusterStatus, NextStep } from '@moult/operator/internal/api';
 import type { DrillStep } from '@moult/report/internal';
 import type { Answer, ClientCredentials } from '@moult/service';
+import { sleepOn } from '../../traffic/clock.js';
 import { FakeClock } from '../../traffic/test-support/fake-clock.js';
 import { playStory } from '../play-story.js';
 import type { CommandEnd, DrillClients, DrillFaults, DrillOperator } from '../ports.js';
@@ -32,6 +33,19 @@ export class FakeCluster {
   oldestServed = 0;
   clientsOpened = 0;
   canDelete = true;
+  /** The stored secrets. */
+  readonly secrets: Map<string, string> = new Map([
+    ['ca', 'old'],
+    ['password', 'old'],
+  ]);
+  /** The options of each `access issue`, by application. */
+  readonly issuedWith: Map<string, readonly string[] | undefined> = new Map();
+  /** How long (ms) the command of this name continues after it has taken effect. */
+  readonly lingerMs: Map<string, number> = new Map();
+  /** Decides whether an attempt to log in times out. */
+  isTimedOut: (files: ClientCredentials) => boolean = () => false;
+  /** How much earlier (ms) than its command a backup is dated. */
+  backdateMs = 0;
   dataRepairs: NonNullable<ClusterStatus['dataRepairs']> = [];
   readonly omissions: DrillClients['omissions'][number][] = [];
   service: object = everyCapability;
@@ -48,6 +62,7 @@ export class FakeCluster {
     },
     'renew-certificates': ({ args }) => {
       if (args.includes('--applications-ready')) this.signer = 'new';
+      this.secrets.set(args.includes('--passwords') ? 'password' : 'ca', 'new');
       if (args.length > 0) return undefined;
       this.authority = 'old new';
       const next = formatStep('renew-certificates', '--applications-ready');
@@ -55,7 +70,7 @@ export class FakeCluster {
     },
     backup: ({ args }) => {
       if (args.includes('list')) return undefined;
-      const at = new Date(this.clock.now()).toISOString();
+      const at = new Date(this.clock.now() - this.backdateMs).toISOString();
       this.#backup = { at, keys: new Set(this.replicas.get('kv-1')), logins: new Map(this.logins) };
       return undefined;
     },
@@ -109,6 +124,8 @@ export class FakeCluster {
       await new Promise<void>((resolve) => void this.clock.after(2_000, resolve));
       const said: string[] = [];
       const end = this.commands[step.command ?? '']?.(step, (line) => said.push(line));
+      const lingerMs = this.lingerMs.get(step.command ?? '');
+      if (lingerMs !== undefined) await sleepOn(this.clock, lingerMs);
       return { step, exitCode: 0, reasons: [], message: null, next: null, said, announced: [], ...end };
     },
     status: () =>
@@ -119,7 +136,9 @@ export class FakeCluster {
         nodes: nodes.map((node) => ({ node, instance: '', version: '', isHealthy: !this.faulty.has(node) })),
         next: [...this.faulty.values()][0] ?? null,
       } satisfies ClusterStatus),
-    issueAccess: (application) => {
+    readSecrets: () => Promise.resolve(new Map(this.secrets)),
+    issueAccess: (application, options) => {
+      this.issuedWith.set(application, options);
       const password = String((this.#issued += 1));
       this.logins.set(password, application);
       this.listed.add(application);
@@ -164,7 +183,9 @@ export class FakeCluster {
         [Symbol.asyncDispose]: () => Promise.resolve(),
       });
     },
-    tryLogin: async (files, key) => [await this.#write(files, 'add', key)],
+    tryLogin: async (files, key) => [
+      await (this.isTimedOut(files) ? refuse('timeout') : this.#write(files, 'add', key)),
+    ],
     readCopies: () =>
       Promise.resolve({ factor: nodes.length, keysByReplica: structuredClone(this.replicas) }),
   };

@@ -62,6 +62,20 @@ export async function assessBackups(
   return { restorable, unrestorable: { id: newest.id, because } };
 }
 
+/**
+ * The newest backup that the cluster can load, if it is less than `limitMs` old. Safety rule: a backup with a time in the future does not
+ * count, and neither do backups that cannot be read, because either would suspend a schedule. Never rejects.
+ */
+export async function findRecentBackup(
+  session: AccountSession,
+  limitMs: number,
+): Promise<BackupManifest | undefined> {
+  const { restorable } = await tryToAssess(session);
+  if (restorable === undefined) return undefined;
+  const ageMs = session.now().getTime() - Date.parse(restorable.at);
+  return ageMs >= 0 && ageMs < limitMs ? restorable : undefined;
+}
+
 /** The warning about a newest backup that cannot be restored. Pure. */
 export function describeUnrestorable({ hints }: AccountSession, { id, because }: UnrestorableBackup): string {
   return `warning: the newest backup, ${id}, cannot be restored to this cluster. ${because} To take a new one: ${hints.other('backup').text}`;

@@ -1,5 +1,6 @@
 // The installed package ships the declarations of this file, so it imports only files that ship with it.
 import type { Reason } from '@moult/service';
+import type { BackupOptions } from './backup/options.js';
 import type {
   AccessGrant,
   BuiltImage,
@@ -236,13 +237,8 @@ export interface Cluster extends AsyncDisposable {
     mode?: RenewalMode,
     options?: LossOptions & RolloutOptions & { readonly removeAgents?: readonly string[] | undefined },
   ): Promise<ChangeResult>;
-  backup(
-    options?: CommandOptions & {
-      readonly keepDays?: number | undefined;
-      /** Leaves SSH open to this machine, instead of returning it to the address that had it. */
-      readonly keepSsh?: boolean | undefined;
-    },
-  ): Promise<ClusterBackup>;
+  /** Takes a backup. If `ifOlderThan` finds a recent one, it returns that instead. */
+  backup(options?: BackupOptions & CommandOptions): Promise<ClusterBackup>;
   listBackups(options?: CommandOptions): Promise<readonly ClusterBackup[]>;
   deleteBackup(id: string, options?: CommandOptions): Promise<void>;
   /** Restores a backup, by default the newest. `from` is the environment that has it. `to` names a time in its archive instead (ISO 8601). */

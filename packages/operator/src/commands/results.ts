@@ -188,6 +188,8 @@ export interface ClusterBackup {
   /** The backup has every write that was acknowledged before this time. */
   readonly at: string;
   readonly expires: string;
+  /** Present if `ifOlderThan` found this backup, so that no new one was taken. */
+  readonly skipped?: true;
 }
 
 /** The permissions of an application. */

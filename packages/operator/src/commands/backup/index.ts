@@ -1,13 +1,12 @@
 import type { Command } from '../command.js';
 import { yesOption } from '../options.js';
+import type { BackupOptions } from './options.js';
 import type { BackupResult } from './run.js';
 
 /** The request of `backup`. */
-export interface CommandRequest {
+export interface CommandRequest extends BackupOptions {
   /** `list`, or `delete` and an ID. Omit to take a backup. */
   readonly what?: readonly string[];
-  readonly keepDays?: number | undefined;
-  readonly keepSsh?: boolean | undefined;
 }
 
 /** The command `backup`. */
@@ -23,6 +22,10 @@ export const backupCommand: Command<CommandRequest, BackupResult> = {
   operands: { key: 'what', are: '[what...]', says: 'list or delete ID; omit to create a backup' },
   options: [
     { flags: '--keep-days <number>', says: 'days until the backup expires; default: 30', value: 'number' },
+    {
+      flags: '--if-older-than <duration>',
+      says: 'skip the backup if the cluster can load one that is more recent than this, such as 20h',
+    },
     { flags: '--keep-ssh', says: 'leave SSH open to this machine afterwards' },
     yesOption,
   ],

@@ -1,6 +1,7 @@
 import type { BackupManifest } from '@moult/aws/internal';
 import { CommandFailed, requireCapability } from '@moult/service';
 import type { CommandRequest } from './index.js';
+import { parseDuration } from '../../account/settings/duration.js';
 import { defaultKeepDays, storedLine } from '../../backup/backup.js';
 import { takeBackup } from '../../backup/take-backup.js';
 import { readRunningStack } from '../../backup/cluster-state.js';
@@ -12,7 +13,7 @@ import {
 } from '../../provisioned/session/cluster-session.js';
 import { backupsOf, findBackup, deleteBackups } from '../../backup/stored-backups.js';
 import { upgradeCopies } from '../../backup/upgrade-copies.js';
-import { listUnrestorable } from '../../backup/restorable-backups.js';
+import { findRecentBackup, listUnrestorable } from '../../backup/restorable-backups.js';
 import type { Confirm } from '../../rollout/confirm-write-loss.js';
 import { createDecline } from '../../messages/outcome.js';
 import { withBackupLease } from '../../backup/backup-leases.js';
@@ -30,16 +31,23 @@ export interface BackupList {
   readonly unrestorable: readonly string[];
 }
 
-/** The new backup, the list of backups, or nothing after a deletion. */
-export type BackupResult = BackupList | BackupManifest | undefined;
+/** The new backup, or the recent one that made it unnecessary. */
+type CurrentBackup = BackupManifest & { readonly skipped?: true };
 
-/** Refuses an unknown verb, and an invalid number of days. Pure. */
-export function checkRequest({ what = [], keepDays = defaultKeepDays }: CommandRequest): void {
+/** A backup, the list of backups, or nothing after a deletion. */
+export type BackupResult = BackupList | CurrentBackup | undefined;
+
+/** Refuses an unknown verb, an invalid number of days, and an invalid duration. Pure. */
+export function checkRequest({ what = [], keepDays = defaultKeepDays, ifOlderThan }: CommandRequest): void {
   const operands: Readonly<Record<string, number>> = { list: 1, delete: 2 };
   if (what[0] !== undefined && operands[what[0]] !== what.length)
     throw CommandFailed.ofInput('Use backup, backup list or backup delete ID.');
   if (!Number.isInteger(keepDays) || keepDays < 1 || keepDays > 9_999)
     throw CommandFailed.ofInput('--keep-days must be a whole number from 1 to 9999.');
+  if (ifOlderThan === undefined) return;
+  if (what.length > 0) throw CommandFailed.ofInput('--if-older-than applies only when a backup is taken.');
+  if ((parseDuration(ifOlderThan) ?? 0) <= 0)
+    throw CommandFailed.ofInput('--if-older-than must be a duration such as 90m, 20h or 7d.');
 }
 
 /** Takes a backup, lists the backups, or deletes one. */
@@ -54,6 +62,19 @@ export async function runProvisioned(
     await remove(session, id, confirm);
     return undefined;
   }
+  return backUpIfDue(session, request);
+}
+
+async function backUpIfDue(session: CommandSession, request: CommandRequest): Promise<CurrentBackup> {
+  const { ifOlderThan = '' } = request;
+  const limitMs = parseDuration(ifOlderThan);
+  const recent = limitMs === null ? undefined : await findRecentBackup(session, limitMs);
+  if (recent === undefined) return backUp(session, request);
+  session.say(`skipped: backup ${recent.id} is less than ${ifOlderThan} old`);
+  return { ...recent, skipped: true };
+}
+
+async function backUp(session: CommandSession, request: CommandRequest): Promise<BackupManifest> {
   const { keepDays = defaultKeepDays } = request;
   const take = async (open: () => Promise<void>): Promise<BackupManifest> => {
     await open();

@@ -54,6 +54,7 @@ export const withoutMachines: readonly string[] = [
   'packages/operator/src/provisioned/terraform/logged-process.',
   'packages/operator/src/provisioned/terraform/plan-file.',
   'packages/operator/src/provisioned/terraform/verified-providers.',
+  'packages/operator/src/provisioned/terraform/volume-limits.',
   'packages/member-probe/',
   'packages/rehearsal/src/bootstrap/downloads.',
   'packages/rehearsal/src/bootstrap/prepare-host.',

@@ -13,17 +13,26 @@ const limits = {
   io2: { minGiB: 4, minIops: 100, maxIops: 256_000, iopsPerGiB: 1_000 },
 } as const;
 
-/** The first setting of a data volume that EC2 would refuse, with its key in the definition. Null if there is none. Pure. */
+/**
+ * The highest throughput (MiB/s) that version 5 of Terraform's AWS provider accepts, although gp3 allows 2,000.
+ * https://github.com/hashicorp/terraform-provider-aws/issues/44514
+ */
+export const maxThroughput = 1_000;
+
+/** The first setting of a data volume that EC2 or Terraform would refuse, with its key in the definition. Null if there is none. Pure. */
 export function volumeProblem(volume: Volume): VolumeProblem {
   return iopsProblem(volume) ?? throughputProblem(volume);
 }
 
-/** gp3 allows 125 to 2,000 MiB/s, and at most 0.25 MiB/s for each provisioned IOPS. */
+/** gp3 needs at least 125 MiB/s, and allows at most 0.25 MiB/s for each provisioned IOPS. */
 function throughputProblem({ type, throughput, iops = limits.gp3.minIops }: Volume): VolumeProblem {
   const key = 'volume.throughput';
   if (throughput === undefined) return null;
   if (type !== 'gp3') return { key, message: `cannot be set for ${type}: remove it, or use gp3` };
-  if (throughput < 125 || throughput > 2_000) return { key, message: 'must be from 125 to 2000 MiB/s' };
+  if (throughput < 125 || throughput > maxThroughput) {
+    const message = `must be from 125 to ${String(maxThroughput)} MiB/s, which is the range that Terraform's AWS provider accepts`;
+    return { key, message };
+  }
   if (throughput * 4 <= iops) return null;
   return {
     key,

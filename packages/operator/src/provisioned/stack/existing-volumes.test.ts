@@ -97,3 +97,13 @@ test('a throughput that the definition does not name falls only as far as its IO
     ).volumeThroughput;
   expect([{}, { volumeIops: 4_000 }, { volumeThroughput: 200 }].map(fit)).toEqual([750, undefined, 200]);
 });
+
+test('Terraform never gets a throughput that was raised by hand beyond the range of its provider', () => {
+  const volumes = new Map([['kv-1', { VolumeType: 'gp3', Iops: 8_000, Throughput: 2_000 } as const]]);
+  const wanted = { volumeType: 'gp3', volumeIops: 6_000, dataVolumeGiB: 100 } as ClusterSpec;
+  const spec = { ...wanted, cluster: 'kv', cidr: '10.7.0.0/16', nodes: 3, zones: ['a', 'b', 'c'] };
+  expect(fitToVolumes(spec, volumes, 'modified').volumeThroughput).toBe(1_000);
+  expect(fitToVolumes({ ...spec, volumeThroughput: 500 }, volumes, 'kept')).not.toHaveProperty(
+    'volumeThroughput',
+  );
+});

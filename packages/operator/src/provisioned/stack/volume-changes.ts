@@ -2,6 +2,7 @@ import type { Volume } from '@aws-sdk/client-ec2';
 import { listVolumeModifications } from '@moult/aws/internal';
 import { type ClusterSpec, planAddresses } from '@moult/cluster-stack/internal';
 import { CommandFailed } from '@moult/service';
+import { maxThroughput } from '../../definition/volume-limits.js';
 import { readCurrentStackState, type AccountSession } from '../session/cluster-session.js';
 import { volumesIn } from '../session/stack-state.js';
 import type { PlannedChange } from '../terraform/messages.js';
@@ -33,7 +34,7 @@ export function fitToVolumes(
 function limitThroughput(wanted: ClusterSpec, volumes: readonly Volume[]): ClusterSpec {
   const most = Math.floor((wanted.volumeIops ?? 3_000) / 4);
   const isTooHigh = wanted.volumeType === 'gp3' && volumes.some(({ Throughput = 0 }) => Throughput > most);
-  return isTooHigh ? { volumeThroughput: most, ...wanted } : wanted;
+  return isTooHigh ? { volumeThroughput: Math.min(most, maxThroughput), ...wanted } : wanted;
 }
 
 /** Takes the size, type, IOPS and throughput from the existing volumes. A volume that has to be created again gets them too. */
@@ -50,9 +51,10 @@ function withSettingsOf(wanted: ClusterSpec, volumes: readonly Volume[]): Cluste
   const areAlike = volumes.every((one) => one.VolumeType === volumeType && iopsOf(one) === volumeIops);
   // Without a type in its input, Terraform ignores the type and the IOPS of existing volumes.
   if (!areAlike || volumeType === undefined) return sized;
-  const volumeThroughput = volumes.every((one) => one.Throughput === first.Throughput)
-    ? first.Throughput
-    : undefined;
+  // Terraform would reject a throughput that was raised by hand beyond its provider's range. It ignores one that its input omits.
+  const isKept = ({ Throughput }: Volume): boolean =>
+    Throughput === first.Throughput && (Throughput ?? 0) <= maxThroughput;
+  const volumeThroughput = volumes.every(isKept) ? first.Throughput : undefined;
   return {
     ...sized,
     volumeType,

@@ -9,6 +9,7 @@ import { S3Bucket } from '@cdktf/provider-aws/lib/s3-bucket/index.js';
 import { LocalBackend, S3Backend, TerraformStack } from 'cdktf';
 import type { Construct } from 'constructs';
 import { ignoredChanges } from './left-as-found.js';
+import { leftoversRule } from './leftovers-rule.js';
 import { regionSettings, trustEc2 } from './region.js';
 import { defaultProfile } from './role-names.js';
 
@@ -29,6 +30,22 @@ export interface AccountSpec {
  * every 30 seconds.
  */
 const keepOldVersionsDays = 30;
+
+const lifecycleRules = [
+  {
+    id: 'old-versions',
+    status: 'Enabled',
+    filter: [{ prefix: '' }],
+    noncurrentVersionExpiration: [{ noncurrentDays: keepOldVersionsDays }],
+  },
+  {
+    id: leftoversRule.id,
+    status: 'Enabled',
+    filter: [{ prefix: leftoversRule.prefix }],
+    expiration: [{ expiredObjectDeleteMarker: true }],
+    abortIncompleteMultipartUpload: [{ daysAfterInitiation: leftoversRule.uploadDays }],
+  },
+];
 
 /** The state bucket, which also holds journals and leases, and the instance profile for instances outside any cluster. */
 export class AccountStack extends TerraformStack {
@@ -72,14 +89,7 @@ export class AccountStack extends TerraformStack {
     });
     const rules = new S3BucketLifecycleConfiguration(this, 'old-versions', {
       ...of,
-      rule: [
-        {
-          id: 'old-versions',
-          status: 'Enabled',
-          filter: [{ prefix: '' }],
-          noncurrentVersionExpiration: [{ noncurrentDays: keepOldVersionsDays }],
-        },
-      ],
+      rule: lifecycleRules,
       lifecycle: bucketRules,
     });
     if (spec.adopt.includes('lifecycle')) rules.importFrom(stateBucket);

@@ -12,6 +12,7 @@ export {
 export { type ClusterNames, domainSchema, hostedZoneSchema } from './cluster-names.js';
 export type { ExistingNetwork } from './existing-network.js';
 export type { AccountSpec } from './account-stack.js';
+export { leftoversRule } from './leftovers-rule.js';
 export { defaultProfile, regionalRole } from './role-names.js';
 export { parameterDenialId } from './parameter-denial.js';
 export { partitionOf, regionSchema } from './region.js';

@@ -9,6 +9,7 @@ import {
   GetBucketVersioningCommand,
   GetPublicAccessBlockCommand,
   ListObjectsV2Command,
+  PutBucketLifecycleConfigurationCommand,
   PutBucketVersioningCommand,
   PutObjectCommand,
 } from '@aws-sdk/client-s3';
@@ -22,6 +23,13 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 
 const root = resolve(import.meta.dirname, '../../..');
 const Bucket = 'moult-state-123456789012-us-east-1';
+
+const leftoversRule = {
+  Status: 'Enabled',
+  Filter: { Prefix: 'moult/' },
+  Expiration: { ExpiredObjectDeleteMarker: true },
+  AbortIncompleteMultipartUpload: { DaysAfterInitiation: 7 },
+};
 
 let cloud: LocalCloud;
 let clients: Clients;
@@ -77,6 +85,7 @@ test('an account gets a versioned, encrypted and private bucket, which holds the
   expect(Object.values(PublicAccessBlockConfiguration ?? {})).toEqual([true, true, true, true]);
   const { Rules = [] } = await s3.send(new GetBucketLifecycleConfigurationCommand({ Bucket }));
   expect(Rules[0]?.NoncurrentVersionExpiration?.NoncurrentDays).toBe(30);
+  expect(Rules[1]).toMatchObject(leftoversRule);
   const name = 'default_instance_profile';
   const profile = await iam.send(new GetInstanceProfileCommand({ InstanceProfileName: name }));
   expect(profile.InstanceProfile?.Roles?.[0]?.RoleName).toBe(name);
@@ -89,6 +98,25 @@ test('a second setup changes nothing', async () => {
   const { code, said } = await setUp();
   expect(said).not.toMatch(plannedChange);
   expect(code).toBe(0);
+});
+
+test('a bucket without the rule for leftovers gets it, and keeps the rules of its owner', async () => {
+  const { s3 } = clients;
+  const readRules = async () =>
+    (await s3.send(new GetBucketLifecycleConfigurationCommand({ Bucket }))).Rules ?? [];
+  const logs = {
+    ID: 'logs',
+    Status: 'Enabled',
+    Filter: { Prefix: 'logs/' },
+    Expiration: { Days: 9 },
+  } as const;
+  const LifecycleConfiguration = { Rules: [...(await readRules()).slice(0, 1), logs] };
+  await s3.send(new PutBucketLifecycleConfigurationCommand({ Bucket, LifecycleConfiguration }));
+  const before = await readRules();
+  const { code, said } = await setUp();
+  expect(code, said).toBe(0);
+  expect(said).not.toMatch(plannedChange);
+  expect(await readRules()).toEqual([...before, expect.objectContaining(leftoversRule)]);
 });
 
 test('a manual change is reverted and shown with before and after, and a deleted resource is named', async () => {

@@ -1,6 +1,6 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { GetBucketEncryptionCommand, GetBucketLifecycleConfigurationCommand } from '@aws-sdk/client-s3';
+import { GetBucketEncryptionCommand } from '@aws-sdk/client-s3';
 import { type Clients, findProfile, packageCommand } from '@moult/aws/internal';
 import { type AccountSpec, defaultProfile, loadSynthesis } from '@moult/cluster-stack/internal';
 import type { CloudAccess } from '../../account/cloud-access.js';
@@ -16,6 +16,7 @@ import { lockedSentence, lockHolderIn } from '../../provisioned/terraform/state-
 import { Terraform } from '../../provisioned/terraform/terraform.js';
 import { keepOutOfGit } from '../../rollout/local-files.js';
 import { openClients, readAccountId } from '../../account/open-account.js';
+import { addLeftoversRule, readLifecycle } from './leftovers-rule.js';
 
 /** The inputs of the account setup. */
 export interface SetupParts {
@@ -57,6 +58,8 @@ export async function setUpAccount(parts: SetupParts): Promise<AccountSetup> {
   if (global.length > 0) say(`${defaultProfile} exists, but is not in this Terraform state: importing it`);
   if (exists) {
     if (state === null) say(`${bucket} exists, but is not in the Terraform state: importing it`);
+    if (await addLeftoversRule(clients.s3, bucket))
+      say(`${bucket}: added a lifecycle rule that removes expired delete markers and unfinished uploads`);
     const adopt =
       state === null ? (['bucket', ...(await listBucketRules(clients, bucket)), ...global] as const) : [];
     await apply({ ...parts, account }, { ...spec, stateIn: 'bucket', adopt }, 'as-it-says');
@@ -83,18 +86,15 @@ async function listBucketRules(
   { s3 }: Clients,
   Bucket: string,
 ): Promise<readonly ('encryption' | 'lifecycle')[]> {
-  const isThere = async (call: Promise<unknown>): Promise<boolean> => {
-    try {
-      await call;
-      return true;
-    } catch (error) {
-      const absent = ['ServerSideEncryptionConfigurationNotFoundError', 'NoSuchLifecycleConfiguration'];
-      if (error instanceof Error && absent.includes(error.name)) return false;
+  const isEncrypted = await s3.send(new GetBucketEncryptionCommand({ Bucket })).then(
+    () => true,
+    (error: unknown) => {
+      if (error instanceof Error && error.name === 'ServerSideEncryptionConfigurationNotFoundError')
+        return false;
       throw error;
-    }
-  };
-  const isEncrypted = await isThere(s3.send(new GetBucketEncryptionCommand({ Bucket })));
-  const hasLifecycle = await isThere(s3.send(new GetBucketLifecycleConfigurationCommand({ Bucket })));
+    },
+  );
+  const hasLifecycle = (await readLifecycle(s3, Bucket)) !== null;
   return [
     ...(isEncrypted ? (['encryption'] as const) : []),
     ...(hasLifecycle ? (['lifecycle'] as const) : []),

@@ -147,7 +147,13 @@ export { findNewestBase } from './preflight/base-image.js';
 export { listDeniedActions } from './preflight/denied-actions.js';
 export { type DiskKey, readDiskKey } from './preflight/disk-key.js';
 export { type DeniedCall, listDeniedCalls } from './preflight/dry-runs.js';
-export { isStandardType, readProcessorQuota, type Quota, readVpcQuota } from './preflight/quotas.js';
+export {
+  isStandardType,
+  readProcessorQuota,
+  type Quota,
+  readRuleQuota,
+  readVpcQuota,
+} from './preflight/quotas.js';
 export { quotasBeside } from './preflight/quotas-client.js';
 export { adoptedEnvironment, type AdoptedNode, type Companion, siteOf } from './adopted/site.js';
 export { AdoptedObserver, type RootSessionSource } from './adopted/adopted-observer.js';

@@ -87,6 +87,7 @@ export const reasonCodes = [
   // All other refusals and failures.
   'access-refused',
   'account-not-ready',
+  'too-many-rules',
   'address-taken',
   'agent-unreachable',
   'agent-without-certificate',

@@ -51,6 +51,14 @@ export async function readVpcQuota(
   return { name, limit, used: own.length };
 }
 
+/**
+ * The number of rules that a security group may have in each direction.
+ * https://docs.aws.amazon.com/vpc/latest/userguide/amazon-vpc-limits.html#vpc-limits-security-groups
+ */
+export function readRuleQuota(quotas: ServiceQuotasClient): Promise<Omit<Quota, 'used'>> {
+  return readLimit(quotas, { ServiceCode: 'vpc', QuotaCode: 'L-0EA8095F' });
+}
+
 async function readLimit(
   quotas: ServiceQuotasClient,
   code: { readonly ServiceCode: string; readonly QuotaCode: string },

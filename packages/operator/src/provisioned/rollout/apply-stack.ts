@@ -26,6 +26,7 @@ import { updateOutputs } from './update-outputs.js';
 import { fitSecrets } from '../stack/fit-secrets.js';
 import { omitNewNodes } from '../session/resize-state.js';
 import { restoreSharedSecret } from './restore-shared-secret.js';
+import { refuseExcessRules } from '../stack/refuse-excess-rules.js';
 import { refuseForbidden } from '../stack/refuse-forbidden.js';
 import { refuseRunningTerraform } from '../stack/refuse-running-terraform.js';
 import { refuseUnsafeCreation } from '../stack/refuse-unsafe-creation.js';
@@ -88,6 +89,7 @@ export async function applyStack(from: CommandSession, request: StackRequest = {
     // replaced.
     if (existing !== null || holdsData) refuseForbidden(plan.changes, chosen.spec);
     await refuseBusyVolumes(session, plan.changes);
+    await refuseExcessRules(workspace, session.clients, { folder, state, changes: plan.changes });
     sayStackChanges(session, changeLines(plan.changes, existing === null ? 'new' : 'stands'), 'apply');
     await request.beforeApply?.(session, state);
     await stack.apply(plan);

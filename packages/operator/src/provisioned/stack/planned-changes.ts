@@ -9,6 +9,7 @@ import type { StackState } from '../session/stack-state.js';
 import { findTerraform } from '../terraform/find-terraform.js';
 import type { PlannedChange } from '../terraform/messages.js';
 import { planFile, type SavedPlan } from '../terraform/terraform.js';
+import { refuseExcessRules } from './refuse-excess-rules.js';
 import { computeResourceDigest } from './resource-digest.js';
 import { Stack, type Workspace, writeConfiguration } from './stack.js';
 
@@ -53,17 +54,34 @@ const schema: z.ZodType<KeptPlan> = z.object({
   saved: z.object({ digest: z.string(), outputs: z.array(z.string()), at: z.number() }).exactOptional(),
 });
 
-/** The changes that Terraform plans for a spec. Changes nothing. */
+/** The wanted stack, and the one that exists. */
+interface PlanRequest {
+  readonly spec: ClusterSpec;
+  readonly state: StackState | null;
+  readonly last: LastPlan;
+}
+
+/**
+ * The changes that Terraform plans for a spec. Changes nothing.
+ * @throws {CommandFailed} (4) if they would exceed the quota of security group rules.
+ */
 export async function planStackChanges(
   workspace: Workspace,
   clients: Clients,
-  {
-    spec,
-    state,
-    last,
-  }: { readonly spec: ClusterSpec; readonly state: StackState | null; readonly last: LastPlan },
+  request: PlanRequest,
 ): Promise<readonly PlannedChange[]> {
-  const folder = await writeConfiguration(workspace, spec);
+  const folder = await writeConfiguration(workspace, request.spec);
+  const changes = await planOrReuse(workspace, clients, folder, request);
+  await refuseExcessRules(workspace, clients, { folder, state: request.state, changes });
+  return changes;
+}
+
+async function planOrReuse(
+  workspace: Workspace,
+  clients: Clients,
+  folder: string,
+  { spec, state, last }: PlanRequest,
+): Promise<readonly PlannedChange[]> {
   // An incomplete stack never uses the cached plan, because resources missing from its state may still exist and Terraform looks them up.
   const whole = state?.description == null ? null : state;
   const inputs = (): Promise<string> => digestInputs(workspace, folder, whole);

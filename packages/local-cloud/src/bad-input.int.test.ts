@@ -49,6 +49,8 @@ const actions = [...ownedActions.keys()];
 /** Adds each parameter that an action reports as missing, as a value or a one-element list, until it returns another error. */
 async function complaint(action: string): Promise<Answer> {
   const given: Record<string, string> = { Colour: 'red' };
+  // The example of this parameter is an attribute of instances.
+  if (action === 'DescribeImageAttribute') given['Attribute'] = 'launchPermission';
   for (let tries = 0; tries < 12; tries += 1) {
     const answer = await call(action, given);
     const [, missing] = /must contain the parameter (\S+)$/.exec(answer.message) ?? [];

@@ -133,3 +133,20 @@ test.each([
   expect(await described(wholeMs / 2)).toMatch(/"completed".*"progress":100/);
   expect(limits.slice(1)).toEqual([undefined]);
 });
+
+test('the launch permissions of an image name the accounts that it is shared with', async () => {
+  const cloud = await paperCloud();
+  const instance = await cloud.launch();
+  await cloud.clock.advance(1000);
+  const { imageId } = await cloud.call('CreateImage', `InstanceId=${instance}&Name=root`);
+  await cloud.clock.advance(1000);
+  const image = `ImageId=${text(imageId)}`;
+  const query = `${image}&Attribute=launchPermission`;
+  await cloud.call('ModifyImageAttribute', `${image}&LaunchPermission.Add.1.UserId=210987654321`);
+  expect(await cloud.call('DescribeImageAttribute', query)).toEqual({
+    imageId,
+    launchPermission: { item: [{ userId: '210987654321' }] },
+  });
+  await cloud.call('DeregisterImage', image);
+  expect(await cloud.refusal('DescribeImageAttribute', query)).toBe('InvalidAMIID.NotFound');
+});

@@ -57,7 +57,7 @@ import {
   revokeSecurityGroupEgress,
   revokeSecurityGroupIngress,
 } from './security-group-rules.js';
-import { modifyImageAttribute, modifySnapshotAttribute } from './share-image.js';
+import { describeImageAttribute, modifyImageAttribute, modifySnapshotAttribute } from './share-image.js';
 import { startInstances } from './start-instances.js';
 import { stopInstances } from './stop-instances.js';
 import { terminateInstances } from './terminate-instances.js';
@@ -90,6 +90,7 @@ export const ownedActions: ReadonlyMap<string, Action> = new Map(
     deleteVpc,
     deregisterImage,
     describeIamInstanceProfileAssociations,
+    describeImageAttribute,
     describeImages,
     describeInstanceAttribute,
     describeInstanceCreditSpecifications,
@@ -155,7 +156,6 @@ export const refusedActions: ReadonlySet<string> = new Set([
   'CreateRestoreImageTask',
   'CreateSnapshots',
   'CreateStoreImageTask',
-  'DescribeImageAttribute',
   'DescribeSnapshotAttribute',
   'DescribeVolumeAttribute',
   'DetachNetworkInterface',

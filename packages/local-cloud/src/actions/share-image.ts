@@ -1,7 +1,10 @@
 import { z } from 'zod';
+import type { Context } from '../context.js';
+import type { Image } from '../model/image.js';
 import type { Snapshot } from '../model/volume.js';
+import { items } from '../protocol/answer.js';
 import { ApiError } from '../protocol/error.js';
-import { ids, list } from '../protocol/params.js';
+import { ids, list, oneOf } from '../protocol/params.js';
 import { defineAction, done, type Action } from './action.js';
 import { findImage, findSnapshot, noImage } from './find.js';
 
@@ -16,9 +19,7 @@ export const modifyImageAttribute: Action = defineAction({
   name: 'ModifyImageAttribute',
   params: { ImageId: ids.image, LaunchPermission: permissions },
   check: (context, { ImageId, LaunchPermission }) => {
-    const image = findImage(context, ImageId);
-    if (image.state === 'deregistered') throw noImage(ImageId);
-    if (image.owner !== 'self') throw new ApiError('AuthFailure', `Not authorized for image:${ImageId}`, 403);
+    const image = findOwnImage(context, ImageId);
     const snapshots = image.devices.flatMap(
       ({ snapshotId }) => context.store.snapshots.get(snapshotId) ?? [],
     );
@@ -55,6 +56,26 @@ export const modifySnapshotAttribute: Action = defineAction({
     return done;
   },
 });
+
+/**
+ * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_DescribeImageAttribute.html
+ * Supports only launch permissions.
+ */
+export const describeImageAttribute: Action = defineAction({
+  name: 'DescribeImageAttribute',
+  params: { ImageId: ids.image, Attribute: oneOf('launchPermission') },
+  run(context, { ImageId }) {
+    const { sharedWith = [] } = findOwnImage(context, ImageId);
+    return { imageId: ImageId, launchPermission: items(sharedWith.map((userId) => ({ userId }))) };
+  },
+});
+
+function findOwnImage(context: Context, id: string): Image {
+  const image = findImage(context, id);
+  if (image.state === 'deregistered') throw noImage(id);
+  if (image.owner !== 'self') throw new ApiError('AuthFailure', `Not authorized for image:${id}`, 403);
+  return image;
+}
 
 function hasDefaultKey({ encrypted, kmsKeyId }: Snapshot): boolean {
   return encrypted && (kmsKeyId === undefined || kmsKeyId.endsWith('alias/aws/ebs'));

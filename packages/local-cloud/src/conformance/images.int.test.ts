@@ -2,6 +2,7 @@ import {
   CreateImageCommand,
   DeleteSnapshotCommand,
   DeregisterImageCommand,
+  DescribeImageAttributeCommand,
   DescribeImagesCommand,
   RegisterImageCommand,
   StopInstancesCommand,
@@ -87,6 +88,15 @@ row(
     expect(await catchRefusal(target.ec2.send(new DeleteSnapshotCommand({ SnapshotId })))).toBe('no error');
   },
 );
+
+row('a new image has no launch permissions', { doc: api('DescribeImageAttribute') }, async () => {
+  const ImageId = await create(unique('private'), source.InstanceId);
+  await available(ImageId);
+  const { LaunchPermissions = [] } = await target.ec2.send(
+    new DescribeImageAttributeCommand({ ImageId, Attribute: 'launchPermission' }),
+  );
+  expect(LaunchPermissions).toEqual([]);
+});
 
 row('a deregistered image cannot be launched', { doc: api('DeregisterImage') }, async () => {
   const id = await create(unique('gone'), source.InstanceId);

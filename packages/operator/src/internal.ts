@@ -22,6 +22,7 @@ export type { Command } from './commands/command.js';
 export { createCommand } from './commands/create/index.js';
 export { finalizeCommand } from './commands/finalize/index.js';
 export { preflightCommand } from './commands/preflight/index.js';
+export { readImageStandings } from './commands/prune-images/read-standings.js';
 export { resumeCommand } from './commands/resume/index.js';
 export { rollbackCommand } from './commands/rollback/index.js';
 export { upgradeCommand } from './commands/upgrade/index.js';

@@ -49,6 +49,7 @@ import { productionInvariants } from './data/production.js';
 import { postgresRecoveryInvariants } from './data/postgres-recovery.js';
 import { postgresUpgradeInvariants } from './data/postgres-upgrades.js';
 import { remedyInvariants } from './data/remedies.js';
+import { prunedImageInvariants } from './data/pruned-images.js';
 import { removalInvariants } from './data/removal.js';
 import { restoreCheckInvariants } from './data/restore-checks.js';
 import { revokedLoginInvariants } from './data/revoked-logins.js';
@@ -155,6 +156,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...logicalSlotInvariants,
   ...onlyCopyInvariants,
   ...consulAgentInvariants,
+  ...prunedImageInvariants,
   ...imageInvariants,
   ...newerRecordInvariants,
   ...workloadInvariants,

@@ -15,6 +15,7 @@ export const withoutMachines: readonly string[] = [
   'tools/src/bundle/',
   'tools/src/mutations/',
   'e2e/src/own-cluster/permission-audit.',
+  'e2e/src/own-cluster/prune-images.',
   'e2e/src/own-cluster/workflow-steps.',
   'e2e/src/publishers/',
   'tools/src/released/documented-names.',

@@ -31,6 +31,8 @@ export const tagKeys = {
   conversion: 'moult:conversion',
   /** `synced` on an image whose service syncs a write before it acknowledges it. */
   writes: 'moult:writes',
+  /** On a copy of a pinned image: the id of the original. */
+  copyOf: 'moult:copy-of',
   /** On an image: when a build last reused it (ISO 8601), which ranks it as new. */
   found: 'moult:found',
   /** On an instance: the id of the volume that its image must mount. */

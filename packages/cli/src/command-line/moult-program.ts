@@ -30,7 +30,7 @@ export async function moultProgram(
     return runProgram((ended) => buildMoultCommand(flags, ended), args, undefined, given);
   // The image builder is slow to load, and other commands do not need it.
   const { withImageCommands } = await import('./image-commands.js');
-  return withImageCommands(given, (addTo, interrupt) =>
+  return withImageCommands(flags, (addTo, interrupt) =>
     runProgram((ended) => buildMoultCommand(flags, ended, addTo), args, interrupt, given),
   );
 }

@@ -25,6 +25,8 @@ export const tagKeys = {
   found: 'moult:found',
   /** A tag key prefix, followed by an account id. An image has one such tag for each account that it is shared with. */
   sharedWith: 'moult:shared-with:',
+  /** A tag key prefix, followed by a cluster's name. An image has one such tag for each defined cluster that it was built or copied for. */
+  builtFor: 'moult:built-for:',
   /** Set on every temporary resource, and on an image until it is published. */
   build: 'moult:build',
   buildOwner: 'moult:build-owner',

@@ -18,6 +18,10 @@ export interface CatalogueImage {
   readonly found?: string;
   /** When the last backup of a cluster that ran this image expires (ISO 8601). */
   readonly keepUntil?: string;
+  /** The id of the original, if this image is a copy of a pinned one. */
+  readonly copyOf?: string;
+  /** The names of the defined clusters that it was built or copied for. Omitted if there are none. */
+  readonly builtFor?: readonly string[];
   /** The value of the sources tag, for example `consul=debian:1.8.7:…`. */
   readonly sources: string;
   /** The id of the base image. */
@@ -73,10 +77,19 @@ function fromImage(image: Image): CatalogueImage | undefined {
     created: image.CreationDate ?? '',
     ...(found === undefined ? {} : { found }),
     ...(keepUntil === undefined ? {} : { keepUntil }),
+    ...readOrigin(record),
     sources: record[tagKeys.sources] ?? '',
     base: record[tagKeys.base],
     state: image.State ?? '',
   };
+}
+
+function readOrigin(record: Readonly<Record<string, string>>): Pick<CatalogueImage, 'builtFor' | 'copyOf'> {
+  const copyOf = record[clusterTagKeys.copyOf];
+  const builtFor = Object.keys(record)
+    .filter((key) => key.startsWith(tagKeys.builtFor))
+    .map((key) => key.slice(tagKeys.builtFor.length));
+  return { ...(copyOf !== undefined && { copyOf }), ...(builtFor.length > 0 && { builtFor }) };
 }
 
 /** Promotes a tested image to `released`, or revokes any image. Throws `BuildRefused` for any other change. */

@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
 import type { CatalogueImage } from './images.js';
-import { decidePrune } from './prune.js';
+import { decidePrune, prune } from './prune.js';
+import { tags } from '../build/tags.js';
+import { ec2Error, fakeEc2 } from '../testing/fake-ec2.js';
 import type { ImageStatus } from '../build/status.js';
 
 const image = (imageId: string, status: ImageStatus, day: number, version = 'v1'): CatalogueImage => ({
@@ -36,4 +38,38 @@ test('the image of a backup stays until the backup expires', () => {
 
 test('promoted images are kept until revoked, and candidates are left to their build', () => {
   expect(removed([image('ami-1', 'released', 1), image('ami-2', 'candidate', 2)], [], 1)).toEqual([]);
+});
+
+test('an image whose backup has an unreadable expiry time stays', () => {
+  expect(removed([{ ...image('ami-1', 'tested', 1), keepUntil: 'soon' }], [], 0)).toEqual([]);
+});
+
+test('outside its project, the images of a defined cluster stay unless they are revoked', () => {
+  const images = [image('ami-1', 'tested', 1), image('ami-2', 'revoked', 2)];
+  const tagged = images.map((one) => ({ ...one, builtFor: ['orders'] }));
+  expect(removed(tagged, [], 0)).toEqual(['ami-2']);
+});
+
+/** Prunes an account with a revoked image that has these launch permissions, and returns whether the image was deregistered. */
+async function isDeregistered(permissions: () => readonly object[]): Promise<boolean> {
+  const listed = {
+    ImageId: 'ami-1',
+    BlockDeviceMappings: [{ Ebs: { SnapshotId: 'snap-1' } }],
+    Tags: tags({ 'moult:image': 'consul', 'moult:status': 'revoked' }),
+  };
+  const { ec2, calls } = fakeEc2(({ action }) =>
+    action === 'DescribeImageAttribute' ? { LaunchPermissions: permissions() } : { Images: [listed] },
+  );
+  await prune(ec2, { keep: 1, dryRun: false });
+  return calls.some(({ action }) => action === 'DeregisterImage');
+}
+
+test('an image is removed only if EC2 reports that it is not shared', async () => {
+  const failing = (name: string) => () => {
+    throw ec2Error(name);
+  };
+  expect(await isDeregistered(() => [])).toBe(true);
+  expect(await isDeregistered(() => [{ OrganizationArn: 'arn:organization' }])).toBe(false);
+  expect(await isDeregistered(failing('InvalidAMIID.Unavailable'))).toBe(false);
+  await expect(isDeregistered(failing('TimeoutError'))).rejects.toThrow('TimeoutError');
 });

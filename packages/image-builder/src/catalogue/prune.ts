@@ -3,6 +3,7 @@ import { listImagesInUse } from './images-in-use.js';
 import { countsFrom, listImages, type CatalogueImage } from './images.js';
 import { findOrphanSnapshots, removeOrphan, type OrphanSnapshot } from './orphans.js';
 import { removeImage } from './remove-image.js';
+import { readSharing, type Sharing } from './sharing.js';
 
 /** The decision to keep or remove one image. */
 export interface PruneVerdict {
@@ -12,40 +13,79 @@ export interface PruneVerdict {
   readonly because: string;
 }
 
+/** What a project's lock files and records say about an image: it must be kept, or a newer image has replaced it in these clusters. */
+export type ImageStanding =
+  | { readonly kind: 'kept'; readonly because: string }
+  | { readonly kind: 'superseded'; readonly clusters: readonly string[] };
+
+/** What a project with cluster definitions knows about the images of an account and region. */
+export interface ProjectStandings {
+  /** By image id. An image that the project knows nothing about is absent. */
+  readonly images: ReadonlyMap<string, ImageStanding>;
+  /** The ids of the launch templates whose older versions need no image, because the records say where a rollback leads. */
+  readonly templates: ReadonlySet<string>;
+}
+
+/** Reads what a project knows about these images. It rejects if it cannot tell what the project needs. */
+export type ReadStandings = (ec2: EC2Client, images: readonly CatalogueImage[]) => Promise<ProjectStandings>;
+
+/** The inputs of {@link decidePrune} other than the images. */
+interface PruneFacts {
+  readonly inUse: ReadonlySet<string>;
+  readonly keep: number;
+  readonly now?: number;
+  readonly standings?: ProjectStandings['images'] | undefined;
+  /** By image id. An absent image counts as private. */
+  readonly sharing?: ReadonlyMap<string, Sharing>;
+}
+
 /**
- * Decides which images to remove. A rollback needs a node's current and previous image, so these are kept: images used by an instance or
- * launch template, promoted images, and the newest `keep` of the rest for each name and version.
+ * Decides which images to remove. Of the images that nothing needs, the newest `keep` stay for each defined cluster, and for each name and
+ * version of the other images. Pure.
  */
-export function decidePrune(
-  images: readonly CatalogueImage[],
-  world: { readonly inUse: ReadonlySet<string>; readonly keep: number; readonly now?: number },
-): PruneVerdict[] {
+export function decidePrune(images: readonly CatalogueImage[], facts: PruneFacts): PruneVerdict[] {
   const seen = new Map<string, number>();
   return [...images]
     .sort((one, other) => countsFrom(other).localeCompare(countsFrom(one)))
     .map((image) => {
-      const group = `${image.name} ${image.version}`;
-      if (world.inUse.has(image.imageId)) return { image, verdict: 'keep', because: 'in use' };
-      if (image.status === 'released') return { image, verdict: 'keep', because: 'released' };
-      if (image.status === 'candidate') return { image, verdict: 'keep', because: 'a build owns it' };
+      const standing = facts.standings?.get(image.imageId);
+      const held = findHolder(image, facts);
+      if (held !== null) return { image, verdict: 'keep', because: held };
+      // No command can launch a revoked image, so it is of no use to a pin, a rollback or a backup.
       if (image.status === 'revoked') return { image, verdict: 'remove', because: 'revoked and not in use' };
-      const { keepUntil = '' } = image;
-      if (Date.parse(keepUntil) > (world.now ?? 0))
-        return { image, verdict: 'keep', because: `a backup needs it until ${keepUntil}` };
+      const needed = findNeed(image, standing, facts.now ?? 0);
+      if (needed !== null) return { image, verdict: 'keep', because: needed };
+      const group =
+        standing?.kind === 'superseded' ? standing.clusters.join(' and ') : `${image.name} ${image.version}`;
       const rank = (seen.get(group) ?? 0) + 1;
       seen.set(group, rank);
-      return rank <= world.keep
-        ? {
-            image,
-            verdict: 'keep',
-            because: `among the newest ${world.keep} unused images of ${group}`,
-          }
-        : {
-            image,
-            verdict: 'remove',
-            because: `older than the newest ${world.keep} unused images of ${group}`,
-          };
+      const newest = `the newest ${facts.keep} unused images of ${group}`;
+      return rank <= facts.keep
+        ? { image, verdict: 'keep', because: `among ${newest}` }
+        : { image, verdict: 'remove', because: `older than ${newest}` };
     });
+}
+
+/** The reason to keep an image even if it is revoked, or null. */
+function findHolder({ imageId, status }: CatalogueImage, { inUse, sharing }: PruneFacts): string | null {
+  if (inUse.has(imageId)) return 'in use';
+  if (status === 'released') return 'released';
+  if (status === 'candidate') return 'a build owns it';
+  const shared = sharing?.get(imageId);
+  if (shared === 'shared') return 'shared with other accounts';
+  return shared === 'unknown' ? 'cannot be judged: EC2 does not report whether it is shared' : null;
+}
+
+/** The reason to keep an image unless it is revoked, or null. */
+function findNeed(image: CatalogueImage, standing: ImageStanding | undefined, now: number): string | null {
+  const { keepUntil, builtFor } = image;
+  if (standing?.kind === 'kept') return standing.because;
+  // Safety rule: an unreadable time has not passed.
+  if (keepUntil !== undefined && !(Date.parse(keepUntil) <= now))
+    return `a backup needs it until ${keepUntil}`;
+  if (standing === undefined && builtFor !== undefined)
+    return `cannot be judged outside the project that defines ${builtFor.join(' and ')}`;
+  return null;
 }
 
 /** The result of a prune. In a dry run nothing listed here was removed. */
@@ -55,15 +95,29 @@ export interface Pruned {
   readonly orphanSnapshots: readonly OrphanSnapshot[];
 }
 
-/** Removes unneeded images and orphaned snapshots, or only lists them in a dry run. */
+/**
+ * Removes unneeded images and orphaned snapshots, or only lists them in a dry run. Without `readStandings`, the images of defined clusters
+ * are kept. If a read fails, it rejects before it removes anything.
+ */
 export async function prune(
   ec2: EC2Client,
-  options: { readonly keep: number; readonly dryRun: boolean },
+  options: {
+    readonly keep: number;
+    readonly dryRun: boolean;
+    readonly readStandings?: ReadStandings | undefined;
+  },
 ): Promise<Pruned> {
   // List orphans first. EC2 is eventually consistent, so snapshots deleted by this run could otherwise appear as orphans.
   const orphans = await findOrphanSnapshots(ec2);
   const all = await listImages(ec2);
-  const images = decidePrune(all, { inUse: await listImagesInUse(ec2), keep: options.keep, now: Date.now() });
+  const project = await options.readStandings?.(ec2, all);
+  const inUse = await listImagesInUse(ec2, project?.templates);
+  const facts = { inUse, keep: options.keep, now: Date.now(), standings: project?.images };
+  // Sharing takes one request for each image, so it is read only for those that would otherwise be removed.
+  const sharing = new Map<string, Sharing>();
+  for (const { image, verdict } of decidePrune(all, facts))
+    if (verdict === 'remove') sharing.set(image.imageId, await readSharing(ec2, image.imageId));
+  const images = decidePrune(all, { ...facts, sharing });
   if (options.dryRun) return { images, orphanSnapshots: orphans };
   for (const { image, verdict } of images) if (verdict === 'remove') await removeImage(ec2, image.imageId);
   const removed: OrphanSnapshot[] = [];

@@ -1,5 +1,6 @@
 import {
   CreateTagsCommand,
+  DescribeImageAttributeCommand,
   DescribeImagesCommand,
   DescribeSnapshotsCommand,
   type EC2Client,
@@ -50,6 +51,23 @@ export async function shareImage(ec2: EC2Client, image: Image, account: string):
   const Tags = tags({ [`${tagKeys.sharedWith}${account}`]: 'true' });
   await ec2.send(new CreateTagsCommand({ Resources: [image.ImageId ?? ''], Tags }));
   await changePermissions(ec2, image, { Add: [{ UserId: account }] });
+}
+
+/** Whether others may launch an image. It is unknown for a deregistered image, which EC2 lists for a while. */
+export type Sharing = 'private' | 'shared' | 'unknown';
+
+/** Reads an image's launch permissions. Unlike its tags, they also show accounts and organizations that were added by hand. */
+export async function readSharing(ec2: EC2Client, ImageId: string): Promise<Sharing> {
+  try {
+    const { LaunchPermissions = [] } = await ec2.send(
+      new DescribeImageAttributeCommand({ ImageId, Attribute: 'launchPermission' }),
+    );
+    return LaunchPermissions.length > 0 ? 'shared' : 'private';
+  } catch (error) {
+    const gone = ['InvalidAMIID.NotFound', 'InvalidAMIID.Unavailable'];
+    if (error instanceof Error && gone.includes(error.name)) return 'unknown';
+    throw error;
+  }
 }
 
 /** Withdraws an image from every account that {@link shareImage} shared it with. Their copies are not affected. */

@@ -9,7 +9,7 @@ import {
 import { Option, type Command } from 'commander';
 import { BuildRefused } from '../build-refused.js';
 import { changeStatus, listImages } from '../catalogue/images.js';
-import { prune } from '../catalogue/prune.js';
+import { prune, type ReadStandings } from '../catalogue/prune.js';
 import type { ProvidedModules } from '../definition/load.js';
 import { terminalLine } from '../machine/terminal-line.js';
 import { buildDockerImage } from '../docker/build-docker-image.js';
@@ -27,6 +27,8 @@ export interface ImageCommandContext extends Terminal {
   readonly ec2?: () => EC2Client;
   /** Modules that an `image.ts` may import without installing them. */
   readonly modules?: ProvidedModules;
+  /** Tells `prune` which images defined clusters need. Without it, `prune` keeps their images. */
+  readonly readStandings?: ReadStandings;
 }
 
 /**
@@ -122,7 +124,8 @@ async function reportInterrupt<T>(signal: AbortSignal, work: () => Promise<T>): 
   }
 }
 
-function addCatalogueCommands(program: Command, { answer }: ImageCommandContext, ec2: () => EC2Client): void {
+function addCatalogueCommands(program: Command, context: ImageCommandContext, ec2: () => EC2Client): void {
+  const { answer, readStandings } = context;
   program
     .command('list [name]')
     .description('list the images, newest first')
@@ -139,8 +142,8 @@ function addCatalogueCommands(program: Command, { answer }: ImageCommandContext,
     .action(async (id: string) => answer(await changeStatus(ec2(), id, 'revoked')));
   program
     .command('prune')
-    .description('remove images that no rollback can need, and leftover snapshots')
-    .option('--keep <n>', 'number of newest tested images to keep of each name and version', '3')
+    .description('remove images that no cluster, rollback or backup needs, and leftover snapshots')
+    .option('--keep <n>', 'number of unused images to keep of each cluster, or of each name and version', '3')
     .option('--dry-run', 'only list them')
     .option(...unusedYes)
     .action(async ({ keep, dryRun }: { keep: string; dryRun?: true }) => {
@@ -148,6 +151,6 @@ function addCatalogueCommands(program: Command, { answer }: ImageCommandContext,
       if (!Number.isInteger(count) || count < 1) {
         throw new BuildRefused('catalogue', `--keep ${keep}: it must be a whole number of at least 1.`);
       }
-      answer(await prune(ec2(), { keep: count, dryRun: dryRun === true }));
+      answer(await prune(ec2(), { keep: count, dryRun: dryRun === true, readStandings }));
     });
 }

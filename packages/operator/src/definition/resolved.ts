@@ -194,3 +194,8 @@ export function imageIdentity(definition: Pick<ResolvedCluster, 'image' | 'servi
   const version = service.version.toLowerCase().replaceAll('+', '-').slice(0, 16);
   return { name: service.name, version: `${version}-${digest}` };
 }
+
+/** Whether an image's version has the form that {@link imageIdentity} gives it. Pure. */
+export function isDefinedVersion(version: string): boolean {
+  return /-[0-9a-f]{10}$/.test(version);
+}

@@ -1,8 +1,6 @@
 import { DescribeImagesCommand, type EC2Client, type Image } from '@aws-sdk/client-ec2';
+import { tagKeys } from '@moult/aws/internal';
 import type { PinnedImage } from '../definition/lock-file.js';
-
-/** The tag on a copy of a pinned image. Its value is the id of the original. */
-export const copyOfTag = 'moult:copy-of';
 
 /** The id of a pinned image in an account and region: its own, or that of its oldest copy. Null if it was not copied there. */
 export async function findLocalImageId(
@@ -22,7 +20,7 @@ export async function listImageCopies(
   state: 'available' | 'pending',
 ): Promise<readonly Image[]> {
   const Filters = [
-    { Name: `tag:${copyOfTag}`, Values: [pinned.imageId] },
+    { Name: `tag:${tagKeys.copyOf}`, Values: [pinned.imageId] },
     { Name: 'state', Values: [state] },
   ];
   const { Images = [] } = await ec2.send(new DescribeImagesCommand({ Owners: ['self'], Filters }));

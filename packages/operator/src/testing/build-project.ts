@@ -7,7 +7,11 @@ import { onTestFinished } from 'vitest';
 import type { BuildContext } from '../commands/build/build-context.js';
 import { buildImages } from '../commands/build/build-images.js';
 import type { ClusterDefinition } from '../account/settings/define-cluster.js';
-import { type DefinedCluster, resolveDefinedCluster } from '../locate/defined-cluster.js';
+import {
+  type DefinedCluster,
+  type DefinedInvocation,
+  resolveDefinedCluster,
+} from '../locate/defined-cluster.js';
 import { loadClusters } from '../definition/load.js';
 import { type PinnedImage, readLockFile } from '../definition/lock-file.js';
 import { createTestFrontend } from './test-frontend.js';
@@ -18,6 +22,8 @@ export type BuildCloud = Pick<BuildContext, 'account' | 'bake' | 'ec2'>;
 /** A temporary folder in which `moult build` runs. */
 export interface BuildProject {
   readonly folder: string;
+  /** A command in this folder, without arguments. */
+  readonly invocation: DefinedInvocation;
   /** Writes the configuration file. Each entry overrides keys of an etcd cluster `orders`. */
   define(...clusters: readonly Partial<ClusterDefinition>[]): Promise<void>;
   /** Returns the printed lines. */
@@ -55,8 +61,10 @@ const orders: ClusterDefinition = {
 export async function buildProject(): Promise<BuildProject> {
   const folder = await mkdtemp(join(tmpdir(), 'moult-build-'));
   onTestFinished(() => rm(folder, { recursive: true }));
+  const invocation = { args: [], options: {}, environment: {}, services, folder };
   return {
     folder,
+    invocation,
     define: (...clusters) => {
       const list = JSON.stringify(clusters.map((one) => ({ ...orders, ...one })));
       const text = `import { defineCluster } from '@moult/moult';\nexport const all = ${list}.map(defineCluster);\n`;
@@ -74,9 +82,8 @@ export async function buildProject(): Promise<BuildProject> {
         now: () => new Date(),
         [Symbol.dispose]: () => undefined,
       };
-      const invocation = { args: ['build'], options, environment: {}, services, folder };
       await buildImages({
-        invocation,
+        invocation: { ...invocation, args: ['build'], options },
         environment,
         say,
         frontend: context.frontend,
@@ -86,11 +93,7 @@ export async function buildProject(): Promise<BuildProject> {
     },
     load: async (environment) => {
       const [written = orders] = await loadClusters(folder);
-      return resolveDefinedCluster(
-        { args: [], options: {}, environment: {}, services, folder },
-        written,
-        environment,
-      );
+      return resolveDefinedCluster(invocation, written, environment);
     },
     pins: async (cluster = 'orders') => Object.values((await readLockFile(folder))[cluster] ?? {}),
   };

@@ -3,6 +3,7 @@ import {
   DeleteObjectCommand,
   DeleteObjectsCommand,
   GetObjectCommand,
+  HeadBucketCommand,
   ListObjectsV2Command,
   type ListObjectsV2CommandInput,
   NoSuchKey,
@@ -55,6 +56,7 @@ export class MemoryObjects {
     if (command instanceof ListObjectsV2Command) return this.#list(command.input);
     if (command instanceof DeleteObjectCommand) return this.#delete([command.input]);
     if (command instanceof DeleteObjectsCommand) return this.#delete(command.input.Delete?.Objects ?? []);
+    if (command instanceof HeadBucketCommand) return {};
     throw new Error(`MemoryObjects does not support ${command.constructor.name}.`);
   }
 

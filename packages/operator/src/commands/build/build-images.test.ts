@@ -45,6 +45,17 @@ describe('the lock file', () => {
     expect(tagRecord(cloud.images.get('ami-00000003')?.Tags)['moult:version']).toBe(after);
   });
 
+  test('an image that two clusters share is tagged for both, so that pruning asks both', async () => {
+    const { project, cloud } = await defined({}, { name: 'billing' });
+    let first: ReturnType<typeof cloud.bake> | undefined;
+    const { account, ec2 } = cloud;
+    await project.build({ account, ec2, bake: (...request) => (first ??= cloud.bake(...request)) });
+    expect(tagRecord(cloud.images.get(original)?.Tags)).toMatchObject({
+      'moult:built-for:orders': 'true',
+      'moult:built-for:billing': 'true',
+    });
+  });
+
   test('--locked builds nothing and keeps unused pins', async () => {
     const { project, cloud } = await defined({
       environments: { staging: { service: { version: '3.5.30' } }, prod: {} },

@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { CopyImageCommand, type EC2Client, type Image } from '@aws-sdk/client-ec2';
-import { isFatalAwsError, poll } from '@moult/aws/internal';
+import { isFatalAwsError, poll, tagKeys as clusterTagKeys } from '@moult/aws/internal';
 import { buildFeatureTags, describeImage, tagKeys, tagList } from '@moult/image-builder/internal';
 import { CommandFailed } from '@moult/service';
 import type { DefinedCluster } from '../../locate/defined-cluster.js';
-import { listImageCopies, copyOfTag } from '../../locate/pinned-image.js';
+import { listImageCopies } from '../../locate/pinned-image.js';
 import type { PinnedImage } from '../../definition/lock-file.js';
 import { imageIdentity } from '../../definition/resolved.js';
 import type { BuildContext } from './build-context.js';
@@ -67,7 +67,8 @@ function copyCommand({ cluster, pinned, tags }: CopyRequest, now: Date): CopyIma
     [tagKeys.image]: name,
     [tagKeys.version]: version,
     [tagKeys.status]: 'tested',
-    [copyOfTag]: imageId,
+    [clusterTagKeys.copyOf]: imageId,
+    [`${tagKeys.builtFor}${definition.name}`]: 'true',
     ...(sources === undefined ? {} : { [tagKeys.sources]: sources }),
     ...(vpcBlocks === undefined ? {} : { [tagKeys.vpcBlocks]: vpcBlocks }),
     ...buildFeatureTags(Object.keys(guestScripts)),

@@ -1,4 +1,5 @@
-import { type BuildResult, describeImage, tagKeys, tagRecord } from '@moult/image-builder/internal';
+import { CreateTagsCommand } from '@aws-sdk/client-ec2';
+import { type BuildResult, describeImage, tagKeys, tagList, tagRecord } from '@moult/image-builder/internal';
 import { CommandFailed } from '@moult/service';
 import type { DefinedCluster } from '../../locate/defined-cluster.js';
 import { readGuestScripts } from '../apply/guest-scripts.js';
@@ -26,16 +27,22 @@ export async function pinImage(
   context.say(`${name}: building ${service.name} ${service.version} in ${region}`);
   const guestScripts = await readGuestScripts(builder);
   const ec2 = await context.ec2(region);
+  // `image prune` finds a cluster's images by this tag.
+  const ownerKey = `${tagKeys.builtFor}${name}`;
+  const owner = { [ownerKey]: 'true' };
   const { imageId, base } = await context.bake(
     { ...builder, definition },
     {
       ec2,
-      tags: imageTagsFor(recipe, builder),
+      tags: { ...imageTagsFor(recipe, builder), ...owner },
       kmsKey: builder.access.kmsKey,
       onSources: (sources) => requireVersion(service, sources),
     },
   );
   const tags = tagRecord((await describeImage(ec2, imageId))?.Tags);
+  // The builder may have reused the image of another cluster with the same recipe.
+  if (!(ownerKey in tags))
+    await ec2.send(new CreateTagsCommand({ Resources: [imageId], Tags: tagList(owner) }));
   const { [tagKeys.sources]: sources, [tagKeys.vpcBlocks]: vpcBlocks } = tags;
   const pinned: PinnedImage = {
     imageId,

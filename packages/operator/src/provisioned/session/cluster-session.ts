@@ -10,7 +10,7 @@ import type { PlannedChange } from '../terraform/messages.js';
 import type { TerraformSettings, TerraformSignals } from '../terraform/settings.js';
 import type { CloudAccess } from '../../account/cloud-access.js';
 import type { OperationScope } from '../../state/with-operation.js';
-import { readStackState, type StackState } from './stack-state.js';
+import { readStackState, stateKeyOf, type StackState } from './stack-state.js';
 import type { ChosenImage } from './choose-image.js';
 import type { InstanceTypeFacts } from './instance-type.js';
 import { type ClusterId, type ClusterStores, type SecretStores, secretStores } from './cluster-stores.js';
@@ -119,8 +119,7 @@ export function stateLocation(session: Pick<ClusterSession, 'config' | 'release'
   readonly bucket: string;
   readonly key: string;
 } {
-  const { environment, cluster } = clusterId(session);
-  return { bucket: session.stateBucket, key: `terraform/${environment}/${cluster}` };
+  return { bucket: session.stateBucket, key: stateKeyOf(clusterId(session)) };
 }
 
 /** Reads the stack's Terraform state. Null if there is none. Throws an Error that names the object if it is corrupt. */

@@ -11,6 +11,7 @@ import {
 import { z } from 'zod';
 import { type TerraformState, terraformStateSchema } from '../../state/terraform-state-schema.js';
 import { readObject } from '../../account/read-object.js';
+import type { ClusterId } from './cluster-stores.js';
 
 /** A cluster's Terraform state, read from S3 without starting Terraform. */
 export interface StackState {
@@ -39,6 +40,11 @@ export interface StateResource {
   readonly type: string;
   /** The resource's attributes under Terraform's names, such as `route_table_id`. */
   readonly attributes: Readonly<Record<string, unknown>>;
+}
+
+/** The key of a cluster's Terraform state in the state bucket. Pure. */
+export function stateKeyOf({ environment, cluster }: ClusterId): string {
+  return `terraform/${environment}/${cluster}`;
 }
 
 /** Reads the state of a stack; null when there is none. Throws an Error that names the object if it is damaged, or has the output of a newer Moult. */

@@ -1,7 +1,4 @@
-import { readFile } from 'node:fs/promises';
-import { resolve } from 'node:path';
 import { imageStore, Laboratory } from '@moult/laboratory';
-import { execa } from 'execa';
 import { expect, vi } from 'vitest';
 import { z } from 'zod';
 import { loadService } from './load-service.js';
@@ -12,6 +9,7 @@ import { TeamFolder } from './team-folder.js';
 export const slowly = { timeout: 180_000, interval: 2_000 } as const;
 
 const statusSchema = z.object({
+  findings: z.array(z.object({ kind: z.string() })),
   archive: z.object({
     ranges: z.array(z.object({ from: z.string(), to: z.string() })).nullable(),
     gaps: z.array(z.object({ from: z.string(), to: z.string().nullable() })).nullable(),
@@ -21,7 +19,7 @@ const statusSchema = z.object({
   }),
 });
 
-/** The archive in `status --json`, and the verdict of the manual's monitoring check. */
+/** The archive in `status --json`, and whether the check has no finding about it or the backups. */
 interface ObservedArchive extends Readonly<Record<keyof z.infer<typeof statusSchema>['archive'], unknown>> {
   readonly passesMonitoring: boolean;
 }
@@ -61,13 +59,8 @@ export class ArchivingCluster implements AsyncDisposable {
   async readArchive(environment: string): Promise<ObservedArchive> {
     const said = await this.moult(`status ${environment} --json`);
     const [input = ''] = /^\{.*\}$/ms.exec(said) ?? [];
-    const guide = await readFile(
-      resolve(import.meta.dirname, '../../../docs/guides/monitor-a-cluster.md'),
-      'utf8',
-    );
-    const [, filter = ''] = /jq -en '(.+)'/.exec(guide) ?? [];
-    const { exitCode } = await execa('jq', ['-en', filter], { input, reject: false });
-    return { ...statusSchema.parse(JSON.parse(input)).archive, passesMonitoring: exitCode === 0 };
+    const { archive, findings } = statusSchema.parse(JSON.parse(input));
+    return { ...archive, passesMonitoring: !findings.some(({ kind }) => /^(archive|backup)/.test(kind)) };
   }
 
   /** Runs SQL as the superuser on an instance. */

@@ -1,5 +1,5 @@
 export { type FixtureImage, ensureFixtureImage } from './image.js';
-export type { PinnedPackage } from './packages.js';
+export { fetchPackages, type PinnedPackage } from './packages.js';
 export { Leftovers, removeVolume } from './leftovers.js';
 export { MemberContainer } from './member-container.js';
 export { removeMembers, startMembers } from './member-group.js';

@@ -40,6 +40,7 @@ export {
   type PreflightFinding,
   type RehearseOptions,
   type RenewalMode,
+  type StatusFinding,
   type LossOptions,
   type RolloutOptions,
   type SshOptions,

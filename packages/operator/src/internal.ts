@@ -103,3 +103,4 @@ export { findMixedEdits, refusedEdits } from './commands/apply/change-notes.js';
 export { observeCurrentRun } from './state/current-run.js';
 export { decryptSnapshot } from './backup/decrypt-snapshot.js';
 export { loadReport } from './rollout/report/load-report.js';
+export { replaceFile } from './definition/stored-json.js';

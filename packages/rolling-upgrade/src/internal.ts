@@ -12,7 +12,6 @@ export type {
   ObservedGuest,
   ObservedInstance,
   Loss,
-  ObservedDisks,
   ObservedMember,
   MemberSilence,
   MemberWork,
@@ -23,6 +22,8 @@ export type {
   ObservedVolume,
   ObservedVolumeSnapshot,
 } from './model/observation.js';
+export type { ObservedDisks } from './model/disks.js';
+export type { ServiceAlert } from './model/alert.js';
 export type { UnsafeSetting } from './model/unsafe-setting.js';
 export { describeDowntime, type Downtime } from './model/downtime.js';
 export { listDowntime } from './plan/downtime.js';
@@ -51,7 +52,7 @@ export { isPlannedChange } from './plan/order.js';
 export type { Intent, Move, Plan } from './plan/plan.js';
 export type { ObservationFocus, PendingUndo, ServiceCall } from './model/service-call.js';
 export type { Refusal } from './plan/refusal.js';
-export { credentialsWarnings, scarceDisks, warningsOf } from './plan/warnings.js';
+export { credentialsWarnings, describeDisk, scarceDisks, warningsOf } from './plan/warnings.js';
 export { hasLeader, isDescribed, isUnproved, minBakeMsOf } from './plan/traits.js';
 export type { Ruling, DowngradeQuery } from './plan/service-rules.js';
 export type { Effect, Result } from './journal/effect.js';

@@ -156,6 +156,7 @@ export const reasonCodes = [
   'renewal-under-way',
   'request-rejected',
   'recovery-refused',
+  'repair-declined',
   'restore-unfinished',
   'rpc-tls-unknown',
   'secret-missing',

@@ -24,6 +24,7 @@ const declarations = {
   cluster: 'packages/moult/src/cluster.ts',
   define: 'packages/operator/src/account/settings/define-cluster.ts',
   api: 'packages/operator/src/commands/api.ts',
+  'cluster-error': 'packages/operator/src/commands/cluster-error.ts',
   results: 'packages/operator/src/commands/results.ts',
   reason: 'packages/service/src/reason.ts',
 };

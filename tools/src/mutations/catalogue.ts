@@ -61,6 +61,7 @@ import { terraformInvariants } from './data/terraform.js';
 import { throttlingInvariants } from './data/throttling.js';
 import { volumeInvariants } from './data/volumes.js';
 import { drillInvariants } from './data/drill.js';
+import { monitoringInvariants } from './data/monitoring.js';
 import { workloadInvariants } from './data/workloads.js';
 import { checkPointRules } from './engine/check-point-rules.js';
 import { checkResultRules } from './engine/check-result-rules.js';
@@ -161,6 +162,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...newerRecordInvariants,
   ...workloadInvariants,
   ...drillInvariants,
+  ...monitoringInvariants,
   ...localSecretInvariants,
   ...revokedLoginInvariants,
 ];

@@ -17,6 +17,7 @@ export const withoutMachines: readonly string[] = [
   'e2e/src/own-cluster/permission-audit.',
   'e2e/src/own-cluster/prune-images.',
   'e2e/src/own-cluster/workflow-steps.',
+  'e2e/src/monitoring/alert-rules.',
   'e2e/src/publishers/',
   'tools/src/released/documented-names.',
   'packages/moult/',
@@ -102,6 +103,7 @@ export const soakParts: Parts = {
     'e2e/src/own-cluster/unarchived-wal.',
   ],
   maintenance: [
+    'e2e/src/monitoring/',
     'e2e/src/own-cluster/closed-window.',
     'e2e/src/own-cluster/logical-slots.',
     'e2e/src/own-cluster/output-plugins.',

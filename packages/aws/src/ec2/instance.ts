@@ -15,7 +15,7 @@ const instanceSchema = z.object({
   State: z.object({
     Name: z.enum(['pending', 'running', 'stopping', 'stopped', 'shutting-down', 'terminated']),
   }),
-  StateReason: z.object({ Message: z.string().optional() }).optional(),
+  StateReason: z.object({ Code: z.string().optional(), Message: z.string().optional() }).optional(),
   Placement: z.object({ AvailabilityZone: z.string() }),
   PublicIpAddress: z.string().optional(),
   PrivateIpAddress: z.string().optional(),
@@ -63,6 +63,8 @@ export interface InstanceFacts {
   readonly state: ObservedInstance['state'];
   /** The reason that EC2 reports for the instance's state, if any. */
   readonly because: string | undefined;
+  /** Set if EC2 has stopped the instance for a scheduled retirement. https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_StateReason.html */
+  readonly isRetired?: true;
   readonly zone: string;
   /** For example `x86_64` or `arm64`. */
   readonly architecture: string;
@@ -100,6 +102,7 @@ function parseInstance(raw: unknown): InstanceFacts {
     image: one.ImageId,
     state: one.State.Name,
     because: one.StateReason?.Message,
+    ...(one.StateReason?.Code === 'Server.ScheduledStop' && { isRetired: true }),
     zone: one.Placement.AvailabilityZone,
     architecture: one.Architecture,
     virtualization: one.VirtualizationType,

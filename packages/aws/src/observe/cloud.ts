@@ -61,13 +61,16 @@ export async function observeVolumes(
 
 /** Converts an instance for the engine. One without a node tag is skipped: it is not a node's, or its tags are not visible yet. */
 function toObservedInstance(facts: InstanceFacts): ObservedInstance[] {
-  const { id, image, state, because, zone, data, tags } = facts;
+  const { id, image, state, because, isRetired, zone, data, tags } = facts;
   const node = tagOf(tags, tagKeys.node);
   if (node === undefined || isClientAgent(tags)) return [];
   const isRead = data.every((one) => one.endsWithInstance !== 'unread');
   const ending = data.filter((one) => one.endsWithInstance === 'yes').map((one) => one.volume);
   const deletesOnTermination = isRead ? ending : 'unread';
-  const why = because === undefined || because === '' ? {} : { because };
+  const why = {
+    ...(because !== undefined && because !== '' && { because }),
+    ...(isRetired && { isRetired }),
+  };
   return [{ id, node, image, templateVersion: versionOf(facts), zone, state, ...why, deletesOnTermination }];
 }
 

@@ -19,13 +19,14 @@ export function addProjectCommands(
   const inFolder = (options: Options) => ({ ...invocation, options, folder: findProjectFolder() });
   top
     .command('init')
-    .description('write moult.config.ts, or a CI workflow; existing files are never overwritten')
+    .description('write moult.config.ts, CI workflows or timers; existing files are never overwritten')
     .argument('[service]', `one of ${services.join(', ')}`)
     .option('--name <name>', "the cluster's name; default: the service's")
     .option('--service-version <version>', "the service's version")
     .addOption(
       new Option('--ci <system>', 'write a workflow that plans, rehearses and applies').choices(['github']),
     )
+    .option('--timers', 'write systemd timers that check, repair and back up clusters')
     .addOption(unusedYesOption)
     .addOption(resultOption)
     .addHelpText(

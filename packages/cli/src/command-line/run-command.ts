@@ -18,11 +18,13 @@ import {
   locateByRelease,
   locateInProject,
   type ReleaseInvocation,
+  type StatusResult,
   withAdopted,
 } from '@moult/operator/internal/cluster';
 import { findProjectFolder } from '@moult/operator/internal/flags';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
+import { checkClusters, type CheckTarget, isCheck } from './check-clusters.js';
 import type { MoultInvocation, ParsedCommand } from './cluster-commands.js';
 import { describeResult } from './describe-result.js';
 import { sayError } from './error-report.js';
@@ -34,6 +36,29 @@ import { confirmOnTerminal, openPrompt } from '../output/prompt.js';
 
 /** Runs a command on the clusters of the working folder, and returns the exit code. */
 export async function runOnDefinition(parsed: ParsedCommand, given: MoultInvocation): Promise<number> {
+  if (isCheck(parsed))
+    return checkClusters(parsed, async () =>
+      (await chooseClusters(parsed, given)).map(({ name, locate }) =>
+        createCheckTarget(parsed, { environment: parsed.target, cluster: name }, locate),
+      ),
+    );
+  const chosen = await chooseClusters(parsed, given);
+  const codes: number[] = [];
+  for (const { name, locate } of chosen) {
+    if (chosen.length > 1) say(`── ${name}`);
+    const code = await runCommand(parsed, locate).catch(sayError);
+    if (code === 130) return code;
+    codes.push(code);
+  }
+  // With several clusters, the exit code of a failure takes precedence over 2, which means pending changes.
+  return codes.find((code) => code !== 0 && code !== 2) ?? Math.max(...codes);
+}
+
+/** The clusters of the working folder that a command line selects. */
+async function chooseClusters(
+  parsed: ParsedCommand,
+  given: MoultInvocation,
+): Promise<readonly { readonly name: string; readonly locate: Caller['locate'] }[]> {
   const { command, options, target: environment } = parsed;
   const invocation = buildProjectInvocation(given, options);
   const all = await loadClusters(invocation.folder, command.scope ?? 'access');
@@ -41,17 +66,10 @@ export async function runOnDefinition(parsed: ParsedCommand, given: MoultInvocat
   const selection = { cluster: options['cluster'] as string | undefined, environment };
   const coversAll = ['plan', 'status'].includes(command.name) && !('out' in options || 'json' in options);
   const chosen = coversAll ? selectClusters(all, selection) : [selectCluster(all, selection)];
-  const codes: number[] = [];
-  for (const written of chosen) {
-    if (chosen.length > 1) say(`── ${written.name}`);
-    const code = await runCommand(parsed, () =>
-      locateInProject(invocation, written, environment, command),
-    ).catch(sayError);
-    if (code === 130) return code;
-    codes.push(code);
-  }
-  // With several clusters, the exit code of a failure takes precedence over 2, which means pending changes.
-  return codes.find((code) => code !== 0 && code !== 2) ?? Math.max(...codes);
+  return chosen.map((written) => ({
+    name: written.name,
+    locate: () => locateInProject(invocation, written, environment, command),
+  }));
 }
 
 /** Adds the project's folder and its descriptions to a command line. */
@@ -90,14 +108,39 @@ export function runOnRelease(
     options: parsed.options,
     environment: commandEnvironment(given.environment),
   };
-  return runCommand(parsed, (command) => locateByRelease(invocation, command));
+  const locate = () => locateByRelease(invocation, parsed.command);
+  if (!isCheck(parsed)) return runCommand(parsed, locate);
+  return checkClusters(parsed, async () => {
+    const { environment, cluster = given.release.service.name } = (await locate()).readStart().config;
+    return [createCheckTarget(parsed, { environment, cluster }, locate)];
+  });
 }
 
 /** Runs a command on an adopted cluster, and returns the exit code. */
 export function runOnAdoption(parsed: ParsedCommand, given: MoultInvocation): Promise<number> {
-  return runCommand(parsed, () =>
-    Promise.resolve(locateByAdoption(parsed.target, { ...given, options: parsed.options })),
+  const { target: cluster, options } = parsed;
+  const locate = () => Promise.resolve(locateByAdoption(cluster, { ...given, options }));
+  if (!isCheck(parsed)) return runCommand(parsed, locate);
+  return checkClusters(parsed, () =>
+    Promise.resolve([createCheckTarget(parsed, { environment: 'adopted', cluster }, locate)]),
   );
+}
+
+function createCheckTarget(
+  parsed: ParsedCommand,
+  labels: CheckTarget['labels'],
+  locate: Caller['locate'],
+): CheckTarget {
+  const readStatus = async (): Promise<StatusResult> => {
+    const { result } = await execute(
+      parsed.command,
+      parsed.options as never,
+      buildCaller(locate, parsed.options),
+    );
+    await present(parsed, () => Promise.resolve(result));
+    return result as StatusResult;
+  };
+  return { labels, readStatus };
 }
 
 async function runCommand(parsed: ParsedCommand, locate: Caller['locate']): Promise<number> {

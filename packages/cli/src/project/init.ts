@@ -14,6 +14,7 @@ import { findNearest } from '@moult/operator/internal/catalogue';
 import { CommandFailed } from '@moult/service';
 import { githubFiles } from './github-workflows.js';
 import { packageManagerOf } from './package-manager.js';
+import { listTimerFiles } from './systemd-timers.js';
 import { say, recordResult, sayOutcome } from '../output/say.js';
 import { describeStep } from '@moult/service/internal';
 
@@ -21,20 +22,22 @@ interface InitOptions {
   readonly name?: string;
   readonly serviceVersion?: string;
   readonly ci?: 'github';
+  readonly timers?: true;
 }
 
 /** The packages that export `defineCluster`. An installation from git is called `@moult/source`. */
 const packages = ['@moult/moult', '@moult/source', '@moult/cli'] as const;
 
-/** Writes a configuration file for a service, CI workflows, or both. If one of the files exists, it writes none. */
+/** Writes a configuration file for a service, CI workflows and systemd timers, as far as they are asked for. If one of the files exists, it writes none. */
 export async function init(invocation: DefinedInvocation, service: string | undefined): Promise<void> {
   const { folder } = invocation;
-  const { ci }: InitOptions = invocation.options;
-  const added =
-    service === undefined && ci !== undefined ? undefined : await buildDefinition(invocation, service);
+  const { ci, timers }: InitOptions = invocation.options;
+  const needsDefinition = service !== undefined || (ci ?? timers) === undefined;
+  const added = needsDefinition ? await buildDefinition(invocation, service) : undefined;
   const files: Readonly<Record<string, string>> = {
     ...(added === undefined ? {} : { 'moult.config.ts': configText(added, installedPackage(folder)) }),
     ...(ci === undefined ? {} : githubFiles(packageManagerOf(folder), await listEnvironments(folder, added))),
+    ...(timers && listTimerFiles()),
   };
   const existing = Object.keys(files).filter((path) => existsSync(join(folder, path)));
   if (existing.length > 0) {

@@ -108,7 +108,7 @@ function optionsText({ options }: Command, earlier: readonly Command[] = []): st
 const exitCodes: Readonly<Record<ExitCode, string>> = {
   0: 'success, or nothing to do',
   1: 'invalid input, missing permissions, a declined confirmation or a bug; nothing was changed unless the message says so',
-  2: 'changes are pending (`plan`), or two reports differ (`report diff`)',
+  2: 'changes are pending (`plan`), two reports differ (`report diff`), or a warning (`status --check`)',
   3: 'operator action required: the run halted, was paused or aborted, or another run is in progress; see the `next:` line',
   4: 'refused: unsafe, or a precondition is not met; the refused work has not begun',
   130: 'interrupted by Ctrl-C or a signal; run the same command to resume',

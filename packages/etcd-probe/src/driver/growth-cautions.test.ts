@@ -20,8 +20,8 @@ test.each([
       status: { dbBytes: size * mib, revision },
       hash: { kind: 'read', hash: 1, revision, compactRevision },
     } as const;
-    expect(await new GrowthCautions().of([member], leader)).toEqual(
-      settings.map((setting: string) => expect.stringContaining(setting) as unknown),
-    );
+    const { cautions = [], alerts = [] } = await new GrowthCautions().of([member], leader);
+    expect(alerts.map(({ kind }) => kind)).toEqual(size === 1700 ? ['quota-filling'] : []);
+    expect(cautions).toEqual(settings.map((setting: string) => expect.stringContaining(setting) as unknown));
   },
 );

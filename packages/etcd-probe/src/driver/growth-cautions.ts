@@ -1,3 +1,4 @@
+import type { ObservedService } from '@moult/rolling-upgrade/internal';
 import type { EtcdClient } from '../client/client.js';
 import type { MemberFacts } from '../gather/observation.js';
 import { adviseCompaction, adviseShrinking, type EtcdctlAccess } from '../health/etcdctl.js';
@@ -24,7 +25,7 @@ export class GrowthCautions {
     members: readonly Member[],
     leader: Pick<EtcdClient, 'quotaBytes'> | null,
     access: EtcdctlAccess = 'plain',
-  ): Promise<readonly string[]> {
+  ): Promise<Pick<ObservedService, 'alerts' | 'cautions'>> {
     const bytes = Math.max(0, ...members.map(({ status }) => status.dbBytes));
     if (bytes >= largeBytes) this.#quota ??= leader?.quotaBytes?.().catch(() => null);
     const quota = (await this.#quota) ?? Infinity;
@@ -36,10 +37,15 @@ export class GrowthCautions {
         ? ''
         : ' Unless the cluster is new, set auto-compaction-mode to periodic and auto-compaction-retention to 1h.';
     const uncompacted = `The history of the database (${size}) has never been compacted.${settings} ${adviseCompaction(access)}`;
-    return [
+    const isNearQuota = bytes >= nearShare * quota;
+    const cautions = [
       ...(members.some(isUncompacted) ? [uncompacted] : []),
-      ...(bytes >= nearShare * quota ? [nearQuota] : []),
+      ...(isNearQuota ? [nearQuota] : []),
     ];
+    return {
+      ...(cautions.length > 0 && { cautions }),
+      ...(isNearQuota && { alerts: [{ kind: 'quota-filling', severity: 'warning', message: nearQuota }] }),
+    };
   }
 }
 

@@ -47,7 +47,7 @@ export function etcdObserver(
       const seen = { at, members: members.map((report, index) => withHash(report, hashes[index])) };
       const judged = judge(seen);
       const corrupt = findCorruptMember(seen);
-      const cautions = await growth.of(answersOf(seen), leader, access);
+      const warnings = await growth.of(answersOf(seen), leader, access);
       return {
         answerOf: ({ label, answer, sentinels }, index) =>
           memberAnswer(
@@ -65,7 +65,7 @@ export function etcdObserver(
           ),
         guard: { kind: 'not-needed' },
         unsafe: unsafeSettings(seen),
-        ...(cautions.length === 0 ? {} : { cautions }),
+        ...warnings,
         ...(facts === null ? {} : { facts }),
       };
     },

@@ -16,6 +16,7 @@ import { renameRoles, type RoleNames } from '../messages/role-names.js';
 import { formatNodeHints } from '../messages/ssh-command.js';
 import { sayUnencryptedSnapshots } from '../rollout/local-snapshots.js';
 import type { Described } from '../rollout/managed-cluster.js';
+import { listMemberFindings } from '../rollout/member-findings.js';
 import { adviseOnAdopted } from './adopted-advice.js';
 import { type AdoptedSession, observeAdopted } from './adopted-target.js';
 import { describeExpiry } from './certificate-ends.js';
@@ -56,7 +57,11 @@ export async function describeMembers(session: AdoptedSession, progress: Progres
     ...dataRepairs,
     certificates: await listCertificates(session, seen.at),
   };
-  return { ...described, ...adviseOnAdopted(account.hints, progress, seen) };
+  return {
+    ...described,
+    findings: listMemberFindings(seen),
+    ...adviseOnAdopted(account.hints, progress, seen),
+  };
 }
 
 async function listCertificates({ opened }: AdoptedSession, now: number): Promise<readonly object[]> {

@@ -1,5 +1,4 @@
 // The installed package ships the declarations of this file, so it imports only files that ship with it.
-import type { Reason } from '@moult/service';
 import type { BackupOptions } from './backup/options.js';
 import type {
   AccessGrant,
@@ -13,11 +12,11 @@ import type {
   ExpiredEnvironment,
   IssuedAccess,
   JournalEntry,
-  NextStep,
   OperatorPolicy,
   PreflightFinding,
 } from './results.js';
 
+export { ClusterError, type ClusterFailure } from './cluster-error.js';
 export type {
   AccessGrant,
   ArchiveStatus,
@@ -35,6 +34,7 @@ export type {
   NodeStatus,
   OperatorPolicy,
   PreflightFinding,
+  StatusFinding,
 } from './results.js';
 
 /** The output of a cluster's commands, and the answers to their questions. */
@@ -190,7 +190,10 @@ export interface Cluster extends AsyncDisposable {
   apply(plan?: ClusterPlan | string, options?: ApplyOptions): Promise<ChangeResult>;
   rollback(options?: LossOptions & RolloutOptions): Promise<ChangeResult>;
   finalize(options?: FinalizeOptions): Promise<void>;
-  repair(options?: LossOptions & RolloutOptions): Promise<ChangeResult>;
+  /** With `auto`, it replaces one node only if EC2 reports its instance as gone, and otherwise rejects or does nothing. */
+  repair(
+    options?: LossOptions & RolloutOptions & { readonly auto?: boolean | undefined },
+  ): Promise<ChangeResult>;
   replace(
     nodes: readonly string[],
     options?: LossOptions & RolloutOptions & { readonly rebuild?: boolean | undefined },
@@ -265,32 +268,4 @@ export interface Cluster extends AsyncDisposable {
   ): Promise<OperatorPolicy>;
   /** Stops the running commands at their next safe point, and waits for them. Later commands are refused. */
   close(): Promise<void>;
-}
-
-/** The details of a {@link ClusterError}. */
-export interface ClusterFailure {
-  /** Stable codes, such as `halted` or `stale-plan`. */
-  readonly reasons: readonly Reason[];
-  /** The command line's exit code: 1 invalid input or a bug, 3 an operator must act, 4 refused, 130 interrupted. */
-  readonly exitCode: number;
-  readonly next: NextStep | null;
-  /** The runs and reports up to the failure. */
-  readonly result: ChangeResult;
-}
-
-/** A command was refused, failed, or stopped before its end. `cause` is absent if the command has printed why it stopped. */
-export class ClusterError extends Error implements ClusterFailure {
-  override readonly name = 'ClusterError';
-  readonly reasons: readonly Reason[];
-  readonly exitCode: number;
-  readonly next: NextStep | null;
-  readonly result: ChangeResult;
-
-  constructor(message: string, failure: ClusterFailure, options?: { readonly cause?: unknown }) {
-    super(message, options);
-    this.reasons = failure.reasons;
-    this.exitCode = failure.exitCode;
-    this.next = failure.next;
-    this.result = failure.result;
-  }
 }

@@ -38,6 +38,10 @@ export interface ChangeResult {
 
 /** The current run, and the health of every member. */
 export interface ClusterStatus {
+  /** The severity of the first finding, or `healthy` without one. */
+  readonly verdict: StatusFinding['severity'] | 'healthy';
+  /** The problems that monitoring should report: critical ones first, then unknown ones, then warnings. */
+  readonly findings: readonly StatusFinding[];
   readonly situation:
     | 'nothing-yet'
     | 'stack-unfinished'
@@ -102,6 +106,19 @@ export interface ClusterStatus {
   readonly nodes: readonly NodeStatus[];
   /** The step that continues a stopped run or repairs the cluster. Null if there is none. */
   readonly next: NextStep | null;
+}
+
+/** A problem that `status --check` reports. */
+export interface StatusFinding {
+  /** Identifies the check, such as `backup-overdue`. Later versions may add kinds. */
+  readonly kind: string;
+  /** `critical`: a person must act. `unknown`: Moult could not tell. */
+  readonly severity: 'critical' | 'unknown' | 'warning';
+  /** The node, certificate or slot that it concerns. Absent if it concerns the cluster. */
+  readonly subject?: string;
+  readonly message: string;
+  /** The estimated time until the damage is done. Absent if there is no estimate. */
+  readonly secondsLeft?: number;
 }
 
 /** The values inside the running service that take precedence over its definition. There are none only if both lists are empty. */

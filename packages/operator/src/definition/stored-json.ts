@@ -37,9 +37,14 @@ export async function parseJsonFile<Value>(
 }
 
 /** Replaces a JSON file atomically, and creates its folder. */
-export async function writeJsonFile(path: string, value: unknown): Promise<void> {
+export function writeJsonFile(path: string, value: unknown): Promise<void> {
+  return replaceFile(path, `${JSON.stringify(value, null, 2)}\n`);
+}
+
+/** Replaces a text file atomically, and creates its folder. */
+export async function replaceFile(path: string, text: string): Promise<void> {
   await mkdir(dirname(path), { recursive: true });
   const part = `${path}.part-${String(process.pid)}`;
-  await writeFile(part, `${JSON.stringify(value, null, 2)}\n`);
+  await writeFile(part, text);
   await rename(part, path);
 }

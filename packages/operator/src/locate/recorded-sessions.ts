@@ -143,3 +143,16 @@ export function createNoClusterRefusal({ config, hints }: AccountSession): Comma
   const because = `${clusterLabel(config)} does not exist, or was not created from a definition.`;
   return CommandFailed.of('no-cluster', 4, because, hints.other('apply'));
 }
+
+/** A node may have run the current or the previous definition. If they differ, the session has both, so that each node keeps its own. */
+export async function loadBothDefinitions(
+  cluster: DefinedCluster,
+  recorded: ClusterSession,
+): Promise<ClusterSession> {
+  const { current, previous } = await requireRecord(recorded);
+  if (previous === null || releaseName(previous) === releaseName(current)) return recorded;
+  return deployedSession(await withRunningKeyPair(cluster, recorded), recorded, {
+    to: current,
+    from: previous,
+  });
+}

@@ -1,4 +1,5 @@
 import type { RunRecord } from '@moult/aws/internal';
+import type { StatusFinding } from '../messages/status-finding.js';
 import type { Ports } from '@moult/rolling-upgrade';
 import type {
   Clock,
@@ -117,6 +118,8 @@ export type Described = object & {
   readonly repair?: RepairAdvice | undefined;
   readonly differences?: Differences | undefined;
   readonly rejectedLogins?: readonly RejectedLogin[];
+  /** The findings of `status --check` about the nodes. */
+  readonly findings?: readonly StatusFinding[];
 };
 
 /** A service's finalization, and the members that it applies to. */

@@ -39,12 +39,14 @@ interface NewRollout {
   readonly last: ObservedRun;
   /** The confirmation prompt for a plan that discards writes. If omitted, such a plan is refused. */
   readonly confirm?: Confirm | undefined;
+  /** Called under the lease, before the run begins. If it rejects, so does the command. */
+  readonly recheck?: (() => Promise<void>) | undefined;
 }
 
 /** Begins a run and takes it to its end. */
 export async function startRun(
   cluster: AdmittedCluster,
-  { target, planned, last, confirm }: NewRollout,
+  { target, planned, last, confirm, recheck }: NewRollout,
 ): Promise<void> {
   const { runner, records } = cluster;
   const { plan, seen } = planned;
@@ -57,7 +59,14 @@ export async function startRun(
   const purpose = isRotation ? 'rotation' : await findPurpose(begun, () => readSecretsNote(records));
   const record = { ...begun, purpose };
   const next = newRun(runner, records, { ...record, after: last });
-  return runToEnd(cluster, target.deployment, { ...next, plan, record, before: seen, plannedAfter: last });
+  return runToEnd(cluster, target.deployment, {
+    ...next,
+    plan,
+    record,
+    before: seen,
+    plannedAfter: last,
+    recheck,
+  });
 }
 
 /** Continues the unfinished run, whatever its intent, with the plan in its journal. */
@@ -90,7 +99,7 @@ export function finishAbort(
   });
 }
 
-interface CurrentRollout extends RunToExecute {
+interface CurrentRollout extends RunToExecute, Pick<NewRollout, 'recheck'> {
   readonly record: Pick<RunRecord, 'from' | 'intent' | 'keepsImage' | 'purpose' | 'release'>;
   /** For a new run: the last run when its plan was made. */
   readonly plannedAfter?: ObservedRun;
@@ -139,7 +148,7 @@ async function runToEnd(
   try {
     const end = await executeRun(
       { ...runner, onEvent },
-      guardDeployment(cluster, deployment, rollout.plannedAfter),
+      guardDeployment(cluster, deployment, rollout),
       rollout,
       (writes) => void testWrites.push(writes),
     );
@@ -161,7 +170,11 @@ async function runToEnd(
 }
 
 /** Lets a run begin or continue only if its command is still admitted under the engine's lease. */
-function guardDeployment({ scope }: AdmittedCluster, deployment: Deployment, last?: ObservedRun): Deployment {
+function guardDeployment(
+  { scope }: AdmittedCluster,
+  deployment: Deployment,
+  { plannedAfter, recheck }: CurrentRollout,
+): Deployment {
   return {
     ...deployment,
     execute: (run, plan, work) =>
@@ -169,7 +182,7 @@ function guardDeployment({ scope }: AdmittedCluster, deployment: Deployment, las
         const request = { ...scope.request, serviceVersion: plan.serviceVersion };
         return work({
           ...connections,
-          ports: { ...ports, lease: guardLease({ ...scope, request }, ports.lease, last) },
+          ports: { ...ports, lease: guardLease({ ...scope, request }, ports.lease, plannedAfter, recheck) },
         });
       }),
   };

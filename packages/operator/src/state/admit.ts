@@ -57,6 +57,7 @@ export const admissionTable: Readonly<Record<OperationCommand, Row>> = {
   plan:               [yes,      sameFile, sameFile,  sameFile,  sameFile,  sameFile,  sameFile, yes,     yes,      sameVersion, yes,     yes],
   create:             [whileNew, no,       ownRun,    ownRun,    no,        no,        noRun,    yes,     ifLost,   yes,         yes,     yes],
   replace:            [onceLoaded, no,      no,        notHalted, no,        no,        noRun,    yes,     ifLost,   yes,         yes,     yes],
+  'repair-auto':      [no,       no,       no,        no,        no,        no,        no,       no,      no,       no,          no,      no],
   upgrade:            [whileNew, no,       no,        ownRun,    ownRun,    no,        ownRun,   yes,     no,       sameVersion, yes,     resumes],
   resize:             [no,       sameSize, no,        no,        no,        no,        no,       no,      no,       yes,         yes,     yes],
   'grow-volumes':     [whileNew, yes,      yes,       yes,       yes,       yes,       yes,      yes,     yes,      yes,         yes,     yes],

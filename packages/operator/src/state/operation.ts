@@ -57,6 +57,7 @@ export type OperationCommand =
   | 'plan'
   | 'create'
   | 'replace'
+  | 'repair-auto'
   | 'upgrade'
   | 'resize'
   | 'grow-volumes'

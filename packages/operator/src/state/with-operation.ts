@@ -95,16 +95,24 @@ async function adviseOnHolder({ records, hints }: OperationScope, holder: string
   return isRunner ? adviseOnRunner(hints) : adviceOnHolder;
 }
 
-/** Wraps the engine's lease, so that a run too is admitted again once it holds the lease. A new run passes the last run that its plan saw, because its first write detects any later one. */
-export function guardLease(scope: OperationScope, lease: Lease, last?: ObservedRun): Lease {
+/** Wraps the engine's lease, so that a run too is admitted again once it holds the lease. A new run passes the last run that its plan saw, because its first write detects any later one. `recheck` tests the command's own conditions. */
+export function guardLease(
+  scope: OperationScope,
+  lease: Lease,
+  last?: ObservedRun,
+  recheck?: () => Promise<void>,
+): Lease {
   return {
     acquire: async (holder, ms) => {
       const answer = await lease.acquire(holder, ms);
       if (answer.kind === 'taken') return answer;
-      await admitCommand(scope, { isLeased: true, ...(last && { last }) }).catch(async (error: unknown) => {
+      try {
+        await admitCommand(scope, { isLeased: true, ...(last && { last }) });
+        await recheck?.();
+      } catch (error) {
         await lease.release(answer.held).catch(() => undefined);
         throw error;
-      });
+      }
       return answer;
     },
     renew: (held, ms) => lease.renew(held, ms),

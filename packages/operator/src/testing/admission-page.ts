@@ -6,6 +6,7 @@ const commands: Readonly<Record<OperationCommand, string>> = {
   plan: '`plan`',
   create: '`repair`, or `apply` that creates',
   replace: '`replace`',
+  'repair-auto': '`repair --auto`',
   upgrade: '`apply` that upgrades',
   resize: '`apply` that resizes',
   'grow-volumes': '`apply` of a larger `volume.sizeGiB` during a run',

@@ -68,7 +68,8 @@ const methods: Readonly<Record<string, (cluster: ClusterCommands, args: string[]
       backup: args.includes('--backup') || parseDecline(args).backup,
     }),
   rollback: (cluster, args) => cluster.rollback({ ...quiet, ...parseLosses(args) }),
-  repair: (cluster, args) => cluster.repair({ ...quiet, ...parseLosses(args) }),
+  repair: (cluster, args) =>
+    cluster.repair({ ...quiet, ...parseLosses(args), auto: args.includes('--auto') }),
   replace: (cluster, args) =>
     cluster.replace(
       args.filter((one) => !one.startsWith('--')),

@@ -25,6 +25,8 @@ export interface MemberSlots {
   readonly sendsFeedback: boolean;
   /** Whether the image has the program that fetches the WAL of a copy from the primary. */
   readonly fetchesFiles: boolean;
+  /** The rate at which a primary has filled its last WAL files. Null on a standby, and before the first file is full. */
+  readonly walBytesPerSecond?: number | null;
 }
 
 const position = z.number().nullable();
@@ -44,11 +46,19 @@ const memberSlots: z.ZodType<MemberSlots> = z.object({
   ),
   sendsFeedback: z.boolean(),
   fetchesFiles: z.boolean(),
+  walBytesPerSecond: z.number().nullable().exactOptional(),
 });
 
-/** `conflicting` exists since PostgreSQL 16 and `invalidation_reason` since 17, so they are read from the row's JSON. */
+/**
+ * `conflicting` exists since PostgreSQL 16 and `invalidation_reason` since 17, so they are read from the row's JSON. The rate covers up to
+ * 60 files, which are an hour of an archiving cluster with few writes. It counts the current file as full, and so errs on the high side.
+ */
 const slotsQuery = `select current_setting('hot_standby_feedback')::boolean as "sendsFeedback",
   (pg_stat_file('/usr/lib/moult/fetch-slot-files', true)).size is not null as "fetchesFiles",
+  case when not pg_is_in_recovery() then (select (sum(size) / greatest(extract(epoch from now() - min(modification)), 1))::float8
+    from (select size, modification from pg_ls_waldir()
+      where name ~ '^[0-9A-F]{24}$' and name collate "C" < pg_walfile_name(pg_current_wal_lsn())
+      order by name collate "C" desc limit 60) recent) end as "walBytesPerSecond",
   (select coalesce(json_agg(json_build_object('name', slot_name, 'database', coalesce(database, ''), 'plugin', plugin,
       'isInvalid', coalesce(wal_status = 'lost' or to_jsonb(slot) ->> 'conflicting' = 'true'
         or to_jsonb(slot) ->> 'invalidation_reason' is not null, false),

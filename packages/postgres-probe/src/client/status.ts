@@ -63,6 +63,10 @@ export interface DatabaseStatus {
   readonly rebuildsIndexes?: boolean;
   /** The value of `output_plugin_libraries`. Omitted on a release that lacks it. */
   readonly outputPlugins?: string | undefined;
+  /** The settings that let this member lose acknowledged commits, with their values. Omitted if unknown. */
+  readonly undurableSettings?: Readonly<Record<string, string>>;
+  /** The connections of other clients, and how many ordinary roles may open. Omitted if unknown. */
+  readonly connections?: { readonly used: number; readonly limit: number };
   readonly checksums: 'on' | 'off';
   readonly damagedPages: number;
   /** The WAL file whose archiving failed after the last success. Null if there is none or archiving is off. */
@@ -108,6 +112,8 @@ const status: z.ZodType<Omit<DatabaseStatus, 'history' | 'kept'>> = z.object({
     .transform((value) => value ?? undefined),
   collations: z.array(z.object({ database: z.string(), written: text, here: text, ofDatabase: z.boolean() })),
   rebuildsIndexes: z.boolean(),
+  undurableSettings: z.record(z.string(), z.string()).exactOptional(),
+  connections: z.object({ used: count, limit: count }).exactOptional(),
   checksums: z.enum(['on', 'off']),
   damagedPages: count,
   failedArchive: text,
@@ -158,6 +164,12 @@ select json_build_object(
       from (select *, pg_database_collation_actual_version(oid) as here from pg_database) known) one, named
     where datallowconn and (is_old or named.written <> named.here)),
   'rebuildsIndexes', exists (select from pg_stat_activity where application_name = 'moult-indexes'),
+  'undurableSettings', (select coalesce(json_object_agg(name, reset_val), '{}') from pg_settings
+    where name in ('fsync', 'full_page_writes', 'synchronous_commit') and reset_val in ('off', 'local')),
+  'connections', json_build_object(
+    'used', (select count(*) from pg_stat_activity where backend_type = 'client backend' and pid <> pg_backend_pid()),
+    'limit', current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int
+      - coalesce(current_setting('reserved_connections', true)::int, 0)),
   'checksums', current_setting('data_checksums'),
   'damagedPages', (select coalesce(sum(checksum_failures), 0) from pg_stat_database),
   'failedArchive', (select last_failed_wal from pg_stat_archiver

@@ -8,6 +8,7 @@ import { readMemberFacts } from '../gather/gather.js';
 import type { ClusterObservation, MemberFacts, MemberReport } from '../gather/observation.js';
 import { pageBytes, positionOf } from '../gather/position.js';
 import { guardIn, retentionOf } from '../guard/guard.js';
+import { listAlerts } from '../health/alerts.js';
 import { consensusOf } from '../health/consensus.js';
 import { judge, mayLead } from '../health/judge.js';
 import { isStranded } from '../health/judge-member.js';
@@ -47,6 +48,7 @@ export function postgresObserver(
       const written = primary?.client ? primary.sentinels : null;
       const { nodes, adopted = false } = context;
       const slots = judgeSlots(answersOf(seen), leader, origin);
+      const alerts = listAlerts(seen, leader, origin);
       const layout = adopted ? layoutCautions(leader, nodes) : [];
       return {
         answerOf: ({ label, answer, sentinels }, index) => {
@@ -67,7 +69,9 @@ export function postgresObserver(
         guard: guardIn(leader?.settings),
         unsafe: [...unsafeSettings(seen, consensus, origin), ...(adopted ? unsafeLayout(leader, nodes) : [])],
         ...slots,
+        alerts: [...alerts, ...slots.alerts],
         cautions: [
+          ...alerts.map(({ message }) => message),
           ...cautionsOf(seen, consensus, origin),
           ...layout,
           ...slots.cautions,
@@ -170,6 +174,7 @@ export function withVotes(own: ObservedService, votes: ObservedService): Observe
     ...own,
     members: own.members.map((member, index) => withVote(member, votes.members[index])),
     unsafe: [...own.unsafe, ...votes.unsafe],
+    alerts: [...(own.alerts ?? []), ...(votes.alerts ?? [])],
     cautions: [...(own.cautions ?? []), ...(votes.cautions ?? []), ...warnOfEtcdVersion(votes.members)],
   };
 }

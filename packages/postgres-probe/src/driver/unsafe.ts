@@ -4,7 +4,6 @@ import type { UnsafeSetting } from '@moult/rolling-upgrade/internal';
 import type { ClusterObservation, MemberFacts } from '../gather/observation.js';
 import { type Consensus, findUpstreamStandby } from '../health/consensus.js';
 import { isDelayed } from '../gather/position.js';
-import { synchronousMode } from '../health/judge.js';
 import { type ClusterOrigin, formatPatronictl, formatPsql } from '../health/printed-commands.js';
 
 /** Settings that make an upgrade unsafe, each with its remedy. */
@@ -105,11 +104,6 @@ export function cautionsOf(
 ): readonly string[] {
   const early = answersOf(seen).filter(({ patroni }) => isOlder(patroni.version, '4.0.0'));
   return [
-    ...(leader !== null && synchronousMode(leader.settings) === 'off'
-      ? [
-          'Replication is asynchronous: a switchover loses nothing, but if the primary fails during the upgrade, its last acknowledged commits can be lost.',
-        ]
-      : []),
     ...answersOf(seen)
       .filter(isDelayed)
       .map(

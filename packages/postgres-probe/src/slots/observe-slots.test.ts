@@ -72,3 +72,20 @@ test.each<[string, (node: string) => Partial<MemberSlots>]>([
 ])('an observation warns: %s', async (warning, change) => {
   expect((await observe(declared, change)).cautions).toEqual([expect.stringContaining(warning)]);
 });
+
+const hour = 3_600;
+
+test.each([
+  ['is a twentieth behind on a busy primary', 19, hour, []],
+  ['is a fifth behind, with a day left', 4, 24 * hour, [['warning', 24 * hour]]],
+  ['is a fifth behind, with a week left', 4, 168 * hour, []],
+  ['is half behind, with a week left', 1, 168 * hour, [['warning', 168 * hour]]],
+  ['is half behind, with six hours left', 1, 6 * hour, [['critical', 6 * hour]]],
+])('the alerts for a slot that %s', async (_, times, seconds, expected) => {
+  const safeBytes = times * factsOf('pg-1').database.position;
+  const { alerts = [] } = await observe(declared, () => ({
+    slots: [{ ...feed, restart: 0, safeBytes }],
+    walBytesPerSecond: safeBytes / seconds,
+  }));
+  expect(alerts.map(({ severity, secondsLeft }) => [severity, secondsLeft])).toEqual(expected);
+});

@@ -5,7 +5,7 @@ import { readDeclaredSlots } from './declared.js';
 import {
   findSlotsAtRisk,
   findUnconvertedSlots,
-  listSlotCautions,
+  listSlotAlerts,
   type SlotHolder,
   warnOfOlderImage,
 } from './risks.js';
@@ -15,7 +15,7 @@ export function judgeSlots(
   members: readonly MemberFacts[],
   leader: MemberFacts | null,
   origin: ClusterOrigin,
-): Pick<ObservedService, 'atRisk'> & { readonly cautions: readonly string[] } {
+): Pick<ObservedService, 'atRisk'> & Required<Pick<ObservedService, 'alerts' | 'cautions'>> {
   const holders = members.map(({ patroni, database, slots }): SlotHolder => ({
     node: patroni.name,
     isPrimary: !database.recovering,
@@ -24,11 +24,13 @@ export function judgeSlots(
   const declared = readDeclaredSlots((leader ?? members[0])?.settings ?? {});
   const unsafe = findSlotsAtRisk(holders, declared, origin);
   const atRisk = [...unsafe, ...findUnconvertedSlots(declared)];
+  const alerts = listSlotAlerts(holders, declared, leader?.database.position ?? 0, origin);
   return {
     ...(atRisk.length > 0 && { atRisk }),
+    alerts,
     cautions: [
       ...unsafe.map(({ says }) => says),
-      ...listSlotCautions(holders, declared, leader?.database.position ?? 0, origin),
+      ...alerts.map(({ message }) => message),
       ...(origin === 'created' ? warnOfOlderImage(holders, declared) : []),
     ],
   };

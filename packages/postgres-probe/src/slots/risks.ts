@@ -1,4 +1,4 @@
-import type { StateAtRisk } from '@moult/rolling-upgrade/internal';
+import { type ServiceAlert, spanText, type StateAtRisk } from '@moult/rolling-upgrade/internal';
 import type { LogicalSlot, MemberSlots } from '../client/logical-slots.js';
 import { type ClusterOrigin, formatPsql, formatReset } from '../health/printed-commands.js';
 import { sizeText } from '../health/reason.js';
@@ -67,18 +67,20 @@ function listKeptSlots(members: readonly SlotHolder[], declared: Declared): read
   return slots.filter((slot) => !slot.isInvalid && matchesDeclaration(slot, declared.get(slot.name)));
 }
 
-/** Warnings about the slots, a sentence each. `position` is the primary's WAL position in bytes. Pure. */
-export function listSlotCautions(
+/** The slots that are lost or in danger. `position` is the primary's WAL position in bytes. Pure. */
+export function listSlotAlerts(
   members: readonly SlotHolder[],
   declared: Declared,
   position: number,
   origin: ClusterOrigin,
-): readonly string[] {
+): readonly ServiceAlert[] {
   const primary = members.find(({ isPrimary }) => isPrimary);
   const kept = listKeptSlots(members, declared);
   return [
     ...(primary?.slots ?? []).flatMap((slot) =>
-      slot.isInvalid ? warnOfInvalidSlot(slot, primary?.node ?? '', origin) : warnOfBacklog(slot, position),
+      slot.isInvalid
+        ? warnOfInvalidSlot(slot, primary?.node ?? '', origin)
+        : warnOfBacklog(slot, position, primary?.walBytesPerSecond ?? null),
     ),
     ...kept.flatMap((slot) => warnOfMissingCopies(slot, members)),
   ];
@@ -93,23 +95,50 @@ export function warnOfOlderImage(members: readonly SlotHolder[], declared: Decla
 const olderImage =
   'This image cannot fetch the WAL of a logical replication slot, so a rebuilt or added member keeps restarting until the consumers have caught up. Update the image with build --refresh.';
 
-function warnOfInvalidSlot({ name, database }: LogicalSlot, primary: string, origin: ClusterOrigin): string {
+function warnOfInvalidSlot(
+  { name, database }: LogicalSlot,
+  primary: string,
+  origin: ClusterOrigin,
+): ServiceAlert {
   const drop = formatPsql(origin, '-d', database, '-c', `SELECT pg_drop_replication_slot('${name}')`);
-  return `The logical replication slot ${name} is invalid: the primary has removed WAL that its consumer had not read (max_slot_wal_keep_size). The consumer needs a new snapshot. To drop the slot, run on ${primary}: ${drop}`;
+  const message = `The logical replication slot ${name} is invalid: the primary has removed WAL that its consumer had not read (max_slot_wal_keep_size). The consumer needs a new snapshot. To drop the slot, run on ${primary}: ${drop}`;
+  return { kind: 'slot-invalid', severity: 'critical', subject: name, message };
 }
 
-function warnOfBacklog({ name, restart, safeBytes }: LogicalSlot, position: number): readonly string[] {
-  if (restart === null || safeBytes === null || safeBytes > position - restart) return [];
+/** A slot with less time left (s) would not last a weekend. */
+const warningSeconds = 72 * 3_600;
+
+/** A slot with less time left (s) would not last a night. */
+const criticalSeconds = 12 * 3_600;
+
+/** A busy primary fills the limit within hours, so the time left counts only once the consumer is a tenth of the limit behind. */
+function warnOfBacklog(
+  { name, restart, safeBytes }: LogicalSlot,
+  position: number,
+  bytesPerSecond: number | null,
+): readonly ServiceAlert[] {
+  if (restart === null || safeBytes === null) return [];
+  const [retained, left] = [position - restart, Math.max(0, safeBytes)];
+  const secondsLeft = bytesPerSecond === null ? Infinity : Math.round(left / bytesPerSecond);
+  const isHalfFull = retained >= left;
+  if (!isHalfFull && (retained < (retained + left) / 10 || secondsLeft > warningSeconds)) return [];
+  const when =
+    bytesPerSecond === null ? '' : `, in about ${spanText(1_000 * secondsLeft)} at the current rate`;
   return [
-    `The logical replication slot ${name} retains ${sizeText(position - restart)} of WAL, and is invalidated after ${sizeText(Math.max(0, safeBytes))} more (max_slot_wal_keep_size). Check its consumer.`,
+    {
+      kind: 'slot-filling',
+      severity: isHalfFull && secondsLeft < criticalSeconds ? 'critical' : 'warning',
+      subject: name,
+      message: `The logical replication slot ${name} retains ${sizeText(retained)} of WAL, and is invalidated after ${sizeText(left)} more (max_slot_wal_keep_size)${when}. Check its consumer.`,
+      ...(bytesPerSecond !== null && { secondsLeft }),
+    },
   ];
 }
 
-function warnOfMissingCopies({ name }: LogicalSlot, members: readonly SlotHolder[]): readonly string[] {
+function warnOfMissingCopies({ name }: LogicalSlot, members: readonly SlotHolder[]): readonly ServiceAlert[] {
   const lacking = members.filter(({ slots }) => !slots.some((one) => one.name === name && !one.isInvalid));
   if (lacking.length === 0) return [];
   const nodes = lacking.map(({ node }) => node).join(', ');
-  return [
-    `The logical replication slot ${name} has no valid copy on ${nodes}, so a failover there loses it.`,
-  ];
+  const message = `The logical replication slot ${name} has no valid copy on ${nodes}, so a failover there loses it.`;
+  return [{ kind: 'slot-uncopied', severity: 'warning', subject: name, message }];
 }

@@ -1,6 +1,8 @@
 import type { ObservedAgent } from './agent.js';
+import type { ServiceAlert } from './alert.js';
 import type { DataHealth } from './data-health.js';
 import type { AbsenceLimit, DataRepair, DataRepairSchedule } from './data-repair.js';
+import type { ObservedDisks } from './disks.js';
 import type { MountedVolume } from './mounted-volume.js';
 import type { MemberProblem, MissingPath } from './problem.js';
 import type { ObservedRoots } from './roots.js';
@@ -47,6 +49,8 @@ export interface ObservedInstance {
   readonly state: 'pending' | 'running' | 'stopping' | 'stopped' | 'shutting-down' | 'terminated';
   /** The cloud's reason for the state, if it gives one. */
   readonly because?: string;
+  /** Set if the cloud has stopped the instance, because it retires its host. */
+  readonly isRetired?: true;
   /** The volumes with DeleteOnTermination set, or `unread` if that is unknown, which is treated as unsafe. */
   readonly deletesOnTermination: readonly string[] | 'unread';
   /** Termination protection. Omitted if it was not queried, or access was denied. */
@@ -143,19 +147,6 @@ export interface ServiceCrash {
   readonly log: string;
 }
 
-/** The usage of the file systems that a member depends on. */
-export interface ObservedDisks {
-  readonly root?: ObservedDisk;
-  /** The data volume, while it is mounted. */
-  readonly data?: ObservedDisk;
-}
-
-/** The size of a file system, and the space that is available to the service. */
-export interface ObservedDisk {
-  readonly bytes: number;
-  readonly freeBytes: number;
-}
-
 /** The state of the service, from querying each member directly. */
 export interface ObservedService {
   readonly members: readonly ObservedMember[];
@@ -180,6 +171,8 @@ export interface ObservedService {
   readonly agents?: readonly ObservedAgent[];
   /** Warnings about settings that do not block a rolling upgrade, one sentence each. */
   readonly cautions?: readonly string[];
+  /** The problems that `status --check` reports. Those that a plan should show must also be among the cautions. */
+  readonly alerts?: readonly ServiceAlert[];
   /** State outside the replicated data that replacing a node or moving leadership would lose. The planner ignores it; its caller decides. */
   readonly atRisk?: readonly StateAtRisk[];
   /** Service-specific values that its version rules depend on. The driver defines the names. */

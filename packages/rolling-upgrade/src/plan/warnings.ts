@@ -1,4 +1,5 @@
-import type { ObservedDisk, ObservedInstance, Instant, Observation } from '../model/observation.js';
+import type { ObservedDisk } from '../model/disks.js';
+import type { ObservedInstance, Instant, Observation } from '../model/observation.js';
 
 /** Warn below this share of free disk space, because a log or snapshot could fill the rest overnight. */
 const scarceShare = 0.1;

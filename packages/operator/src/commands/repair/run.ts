@@ -1,16 +1,29 @@
 import { CommandFailed } from '@moult/service';
-import { requireRecord, createNoClusterRefusal } from '../../locate/recorded-sessions.js';
+import {
+  loadBothDefinitions,
+  requireRecord,
+  createNoClusterRefusal,
+} from '../../locate/recorded-sessions.js';
 import { readProvisioned } from '../../provisioned/rollout/provisioned-cluster.js';
 import type { ClusterSession, CommandSession } from '../../provisioned/session/cluster-session.js';
 import { releaseName } from '../../state/deployment-record.js';
 import { recordDeployment } from '../apply/record-deployment.js';
 import { create } from '../../provisioned/rollout/create.js';
-import type { OpenProvisioned } from '../command.js';
+import { type OpenProvisioned, requireDefinition } from '../command.js';
+import { repairAutomatically } from './automatic-repair.js';
+import type { CommandRequest } from './index.js';
 
 /** Replaces failed nodes, using the definition that the environment runs. Edits in `moult.config.ts` are ignored. */
-export async function runProvisioned({
-  session,
-}: Pick<OpenProvisioned<CommandSession>, 'session'>): Promise<void> {
+export async function runProvisioned(
+  opened: OpenProvisioned<CommandSession>,
+  { auto }: CommandRequest,
+): Promise<void> {
+  if (auto !== true) return repairFailedNodes(opened.session);
+  return repairAutomatically(await loadBothDefinitions(requireDefinition(opened), opened.session));
+}
+
+/** Repairs every node that needs it, and resumes an unfinished repair. */
+async function repairFailedNodes(session: CommandSession): Promise<void> {
   const record = await requireRecord(session);
   const { stack, situation } = await readProvisioned(session);
   // Refuses to repair a destroyed cluster, whose deployment record still exists as long as its data volumes do.

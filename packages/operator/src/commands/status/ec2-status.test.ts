@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { commandHints } from '../../messages/command-hints.js';
 import { awsClients, type AwsAnswers } from '../../testing/aws-clients.js';
 import { SimulatedOperator } from '../../testing/simulated-operator.js';
-import { readEc2Warnings } from './ec2-status.js';
+import { readEc2Status } from './ec2-status.js';
 
 const nodes = [1, 2].map((number) => ({
   node: `kv-${String(number)}`,
@@ -16,7 +16,9 @@ function read(answers: AwsAnswers, given = nodes): Promise<readonly string[]> {
     DescribeVolumeStatusCommand: {},
     ...answers,
   });
-  return readEc2Warnings(ec2, given, commandHints('infra-v2', 'status', 'bin'));
+  return readEc2Status(ec2, given, commandHints('infra-v2', 'status', 'bin')).then(
+    ({ warnings }) => warnings,
+  );
 }
 
 test('failed checks and scheduled events name their node, and a bad host its remedy', async () => {

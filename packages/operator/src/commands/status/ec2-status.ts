@@ -1,7 +1,12 @@
 import type { EC2Client } from '@aws-sdk/client-ec2';
-import { listInstanceFindings, listVolumeFindings, type StatusFinding } from '@moult/aws/internal';
+import {
+  listInstanceFindings,
+  listVolumeFindings,
+  type StatusFinding as Ec2Finding,
+} from '@moult/aws/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import type { CommandHints } from '../../messages/command-hints.js';
+import type { StatusFinding } from '../results.js';
 
 /** A node that has an instance. */
 interface PlacedNode {
@@ -11,38 +16,40 @@ interface PlacedNode {
 }
 
 /**
- * Warns of EC2's failed status checks and scheduled events for the nodes' instances and data volumes. Never rejects, because an older
- * policy does not allow these calls. Omit `hints` if Moult cannot replace the instances.
+ * Reads EC2's failed status checks and scheduled events for the nodes' instances and data volumes. Never rejects, and a
+ * failed call is no finding, because an older policy does not allow these calls. Omit `hints` if Moult cannot replace the instances.
  */
-export async function readEc2Warnings(
+export async function readEc2Status(
   ec2: EC2Client,
   nodes: readonly PlacedNode[],
   hints?: CommandHints,
-): Promise<readonly string[]> {
-  const read = (kind: 'instance' | 'volume', list: typeof listInstanceFindings): Promise<readonly string[]> =>
-    list(
-      ec2,
-      nodes.map((node) => node[kind]),
-    ).then(
-      (findings) =>
-        nodes.flatMap((node) =>
-          findings
-            .filter(({ resource }) => resource === node[kind])
-            .map((one) => describeFinding(node, one, hints)),
-        ),
-      (error: unknown) => [`cannot read EC2's status of the ${kind}s: ${errorMessage(error)}`],
+): Promise<{ readonly warnings: readonly string[]; readonly findings: readonly StatusFinding[] }> {
+  const failures: string[] = [];
+  const read = async (kind: 'instance' | 'volume', list: typeof listInstanceFindings) => {
+    const ids = nodes.map((node) => node[kind]);
+    const reports = await list(ec2, ids).catch((error: unknown) => {
+      failures.push(`cannot read EC2's status of the ${kind}s: ${errorMessage(error)}`);
+      return [];
+    });
+    return nodes.flatMap((node) =>
+      reports.filter(({ resource }) => resource === node[kind]).map((one) => toFinding(node, one, hints)),
     );
-  return (
+  };
+  const findings = (
     await Promise.all([read('instance', listInstanceFindings), read('volume', listVolumeFindings)])
   ).flat();
+  return { findings, warnings: [...findings.map(({ message }) => message), ...failures.toSorted()] };
 }
 
-function describeFinding(
+function toFinding(
   { node }: PlacedNode,
-  { resource, cause, says }: StatusFinding,
+  { resource, cause, says }: Ec2Finding,
   hints?: CommandHints,
-): string {
-  const finding = `${node}: EC2 reports that ${resource} ${says}.`;
-  if (cause === 'volume' || hints === undefined) return finding;
-  return `${finding} To move the node to a new instance: ${hints.other('replace', node).text}`;
+): StatusFinding {
+  const advice =
+    cause === 'volume' || hints === undefined
+      ? ''
+      : ` To move the node to a new instance: ${hints.other('replace', node).text}`;
+  const message = `${node}: EC2 reports that ${resource} ${says}.${advice}`;
+  return { kind: 'ec2-status', severity: 'warning', subject: node, message };
 }

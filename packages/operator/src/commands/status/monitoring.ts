@@ -54,8 +54,10 @@ export async function readMonitoring(
   return { backup, certificates, ...(archive && { archive }) };
 }
 
-/** A release reports its backup only in production. */
-export async function readReleaseBackup(session: AccountSession): Promise<Pick<ClusterStatus, 'backup'>> {
+/** A release reports its certificates, and its backup only in production. */
+export async function readReleaseMonitoring(
+  session: AccountSession,
+): Promise<Pick<ClusterStatus, 'backup' | 'certificates'>> {
   const { config, release, requireRehearsal = false } = session;
   const limit = chooseBackupLimit({
     access: {},
@@ -63,9 +65,10 @@ export async function readReleaseBackup(session: AccountSession): Promise<Pick<C
     requireRehearsal,
     service: release.service,
   });
-  if (limit === undefined) return {};
+  const certificates = await readCertificates(session).catch(warnOfUnreadable(session, 'certificates'));
+  if (limit === undefined) return { certificates };
   const backup = await readBackupAge(session, undefined, limit).catch(warnOfUnreadable(session, 'backups'));
-  return { backup };
+  return { backup, certificates };
 }
 
 function warnOfUnreadable({ say }: AccountSession, what: string): (error: unknown) => null {

@@ -19,8 +19,9 @@ import { TimeLimit } from '../../rollout/time-limit.js';
 import type { OpenAdopted, OpenProvisioned } from '../command.js';
 import type { ClusterStatus, NodeStatus } from '../results.js';
 import { readArchiveStatus } from './archive-status.js';
-import { readEc2Warnings } from './ec2-status.js';
-import { chooseBackupLimit, readMonitoring, readReleaseBackup } from './monitoring.js';
+import { readEc2Status } from './ec2-status.js';
+import { judgeStatus } from './judge-status.js';
+import { chooseBackupLimit, readMonitoring, readReleaseMonitoring } from './monitoring.js';
 import { readAppliedOverrides } from './overrides.js';
 import { listOverrideWarnings } from '../../rollout/overrides.js';
 import type { MemberSession } from '../../provisioned/session/cluster-session.js';
@@ -50,23 +51,22 @@ export async function runProvisioned(
       .flatMap(({ node, role }) => (role === 'silent' ? [] : node));
     const placed = cluster.nodes.filter(({ instance }) => instance !== 'none');
     const running = { stack: managed.stack, nodes };
-    const checks = [
-      readEc2Warnings(session.clients.ec2Reads, placed, session.hints),
-      ...startProtectionChecks({ ...opened, session }, running),
-    ];
-    const [missing, overrides] = await Promise.all([
-      Promise.all(checks),
+    const [ec2, missing, overrides] = await Promise.all([
+      readEc2Status(session.clients.ec2Reads, placed, session.hints),
+      Promise.all(startProtectionChecks({ ...opened, session }, running)),
       definition === null ? undefined : readAppliedOverrides(session, running),
     ]);
-    const warnings = [...missing.flat(), ...listOverrideWarnings(overrides)];
+    const warnings = [...ec2.warnings, ...missing.flat(), ...listOverrideWarnings(overrides)];
     for (const warning of warnings) session.say(`warning: ${warning}`);
     session.say(formatNodeHints(session.hints));
     const monitoring = await (definition === null
-      ? readReleaseBackup(session)
+      ? readReleaseMonitoring(session)
       : readMonitoring(session, chooseBackupLimit(definition), archive));
-    const warned = { ...cluster, warnings: [...(cluster.warnings ?? []), ...warnings] };
+    const { findings = [], ...summary } = cluster;
+    const warned = { ...summary, warnings: [...(cluster.warnings ?? []), ...warnings] };
     const { data, dataRepairs } = cluster;
     const reported = {
+      findings: [...findings, ...ec2.findings],
       ...(data && { data }),
       ...(dataRepairs && { dataRepairs }),
       ...(overrides && { overrides }),
@@ -78,7 +78,8 @@ export async function runProvisioned(
     describe,
     scope: assignCommand(session, 'read').operations,
   });
-  return { ...withStepTexts(status), nodes: listProvisionedNodes(status.cluster) };
+  const judged = judgeStatus(managed.situation, status);
+  return { ...withStepTexts(status), ...judged, nodes: listProvisionedNodes(status.cluster) };
 }
 
 /** Each check resolves with its warnings. */
@@ -106,10 +107,12 @@ export function runAdopted(adopted: OpenAdopted): Promise<StatusResult> {
   return withManagedAdopted({ ...adopted, account }, {}, async (managed) => {
     const outdated = definition === null ? [] : await readOutdatedWorkflows(definition.invocation.folder);
     const placed = adopted.cluster.nodes.map((one) => ({ ...one, node: one.name }));
-    for (const warning of [...outdated, ...(await readEc2Warnings(account.clients.ec2Reads, placed))])
-      account.say(`warning: ${warning}`);
+    const ec2 = await readEc2Status(account.clients.ec2Reads, placed);
+    for (const warning of [...outdated, ...ec2.warnings]) account.say(`warning: ${warning}`);
     const status = await printClusterStatus(managed.forCommand('read'));
-    return { ...withStepTexts(status), nodes: listAdoptedNodes(status) };
+    const findings = [...(status.findings ?? []), ...ec2.findings];
+    const judged = judgeStatus(managed.situation, { ...status, findings });
+    return { ...withStepTexts(status), ...judged, nodes: listAdoptedNodes(status) };
   });
 }
 

@@ -18,6 +18,8 @@ import { renameRoles, type RoleNames } from '../../messages/role-names.js';
 import { sshCommand } from '../../messages/ssh-command.js';
 import type { Config } from '../../account/settings/config.js';
 import type { Differences, RepairAdvice } from '../../rollout/managed-cluster.js';
+import { listMemberFindings } from '../../rollout/member-findings.js';
+import type { StatusFinding } from '../../messages/status-finding.js';
 import type { SshRoute } from '../../account/ssh-route.js';
 import { sayDetails } from '../../messages/say-details.js';
 import type { AccountSession } from '../session/cluster-session.js';
@@ -62,6 +64,8 @@ export interface ClusterSummary extends AgentStatus, DataRepairStatus, DataStatu
   readonly leadership: string;
   /** Problems to fix before the next rollout, a sentence each. */
   readonly warnings?: readonly string[];
+  /** The findings of `status --check` about the nodes. Absent if there are none. */
+  readonly findings?: readonly StatusFinding[];
   /** Set if members require authentication. Absent if they do not, or if it is unknown. */
   readonly login?: 'asked';
   /** The SSH command for the first node, with the key in use. Absent if the node cannot be logged in to. */
@@ -95,6 +99,7 @@ export function summarise(
   );
   const address = lines[0]?.address ?? '';
   const connect = address === '' ? null : sshCommand(address, login, config);
+  const findings = listMemberFindings(seen);
   return {
     environment,
     cluster,
@@ -102,6 +107,7 @@ export function summarise(
     leadership: renameRoles(formatHeadline(seen.service) ?? noLeadership(seen), roles),
     warnings: [...warningsOf(seen), ...unsafeOf(seen), ...(seen.service.cautions ?? []), ...cautions],
     nodes: lines.map((line) => ({ ...line, roleName: findOwnRole(line, seen) ?? describeRole(line, roles) })),
+    ...(findings.length > 0 && { findings }),
     ...summariseAgents(seen.service),
     ...(seen.service.data && { data: seen.service.data }),
     ...(seen.service.facts?.['access control'] === 'on' ? { login: 'asked' } : {}),

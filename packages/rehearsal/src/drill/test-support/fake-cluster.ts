@@ -130,6 +130,8 @@ export class FakeCluster {
     },
     status: () =>
       Promise.resolve({
+        verdict: this.faulty.size === 0 ? 'healthy' : 'critical',
+        findings: [],
         situation: 'created',
         run: null,
         dataRepairs: this.dataRepairs,

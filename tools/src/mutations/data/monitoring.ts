@@ -1,0 +1,95 @@
+import type { DataInvariant } from '../mutation.js';
+
+const source = (name: string): string => `packages/operator/src/${name}.ts`;
+const judge = source('commands/repair/judge-automatic-repair');
+const repair = source('commands/repair/automatic-repair');
+const repairTest = source('commands/repair/automatic-repair.test');
+const checkTest = source('commands/status/check.test');
+
+/** Invariants of the commands that timers run. */
+export const monitoringInvariants: readonly DataInvariant[] = [
+  {
+    id: 'honest-check',
+    rules: [
+      {
+        rule: 'an unread part outranks a warning',
+        file: source('commands/status/judge-status'),
+        find: "['critical', 'unknown', 'warning']",
+        put: "['critical', 'warning', 'unknown']",
+        test: [checkTest, 'the verdict on'],
+      },
+      {
+        rule: 'a run excuses only one member',
+        file: source('commands/status/judge-status'),
+        find: '!isLive || out.length !== 1',
+        put: '!isLive',
+        test: [checkTest, 'out in a run that is under-way'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'the members are judged',
+        file: source('commands/status/run'),
+        find: 'findings: [...findings, ...ec2.findings],',
+        put: 'findings: ec2.findings,',
+        test: [checkTest, 'a node that is terminated'],
+      },
+    ],
+  },
+  {
+    id: 'automatic-repair',
+    rules: [
+      {
+        rule: 'a stopped instance is not gone',
+        file: judge,
+        find: ' && isRetired === true',
+        put: '',
+        test: [repairTest, 'that a person has stopped'],
+      },
+      {
+        rule: 'an unlisted instance is not gone',
+        file: judge,
+        find: 'own.length > 0 && ',
+        put: '',
+        test: [repairTest, 'that EC2 does not list'],
+      },
+      {
+        rule: "the volume's instance must be listed",
+        file: judge,
+        find: ' && isHolderListed',
+        put: '',
+        test: [repairTest, 'a terminated predecessor'],
+      },
+      {
+        rule: 'only one member may be out',
+        file: judge,
+        find: 'out.length > 1',
+        put: 'false',
+        test: [repairTest, 'while another member is not healthy'],
+      },
+      {
+        rule: 'no data is rebuilt',
+        file: judge,
+        find: '[...lost, ...damaged].includes(node.name)',
+        put: 'false',
+        test: [repairTest, 'no data is rebuilt'],
+      },
+      {
+        rule: 'repairs are six hours apart',
+        file: judge,
+        find: "lastRun?.intent === 'heal'",
+        put: 'false',
+        test: [repairTest, 'waits for six hours'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'the conditions are checked under the lease',
+        file: repair,
+        find: 'last, recheck });',
+        put: 'last });',
+        test: [repairTest, 'checked again under the lease'],
+      },
+    ],
+  },
+];

@@ -4,7 +4,10 @@ import { admitSession } from '../provisioned/session/admit-session.js';
 import { FailingAccount } from '../testing/failing-account.js';
 import { newest, nodes, positions, readNext, takeBackup } from '../testing/recovery-setup.js';
 import { abandonRestore, restore } from '../testing/backup-commands.js';
+import { description } from '../testing/test-session.js';
+import { emptyObservation } from '../rollout/members.js';
 import { backupsOf } from './stored-backups.js';
+import { planReplicaRecovery } from './survivor-replicas.js';
 
 /** A cluster whose nodes hold the parts 1, 2 and 3. */
 function createAccount(sets: readonly (readonly string[])[] = [nodes]) {
@@ -106,6 +109,24 @@ test('a recovery is refused while a rebuild loses nothing', async () => {
   const account = createAccount();
   account.loseData('consul-1');
   await expect(recover(account)).rejects.toThrow('would lose no write');
+});
+
+test('a recovery that is refused while a member is still starting does not advise deleting volumes', () => {
+  const { session } = createAccount();
+  const problems = [{ kind: 'catching-up', message: 'kv is still starting' }] as const;
+  const members = nodes.map((node) => ({
+    node,
+    at: 0,
+    answer: { kind: 'silent', because: 'refused', problems } as const,
+  }));
+  const volumes = description.nodes.map(
+    ({ volumeId: id, zone }) => ({ id, zone, attachment: { kind: 'free' }, history: 'initialised' }) as const,
+  );
+  const cloud = { instances: [], volumes, snapshots: [], credentialsEnd: 'never' } as const;
+  const seen = { at: 0, cloud, guests: [], service: { ...emptyObservation, members } };
+  expect(() => planReplicaRecovery(session, { stack: description, seen }, null, undefined)).toThrow(
+    /^Moult cannot tell yet .* still starting: consul-1, consul-2, consul-3\.$/,
+  );
 });
 
 test('only a backup helps if one part has lost all its replicas, although most nodes are healthy', async () => {

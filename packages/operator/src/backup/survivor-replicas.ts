@@ -31,15 +31,26 @@ export function planReplicaRecovery(
   const gone = names.filter((name) => !survivors.includes(name) && name !== earlier.source?.node);
   const isPossible = classifyLoss(service, stack, gone) !== 'all';
   if (isPossible && gone.length > 1) return { ...earlier, survivors };
-  if (isPossible)
-    throw CommandFailed.of('recovery-refused', 4, [
-      'Most replicas may still have their data, so a repair would lose no write.',
-      'Decide whether the data of several nodes is damaged. If so, snapshot and delete their volumes, and repeat this command.',
-    ]);
+  if (isPossible) throw createNeedlessRefusal(seen, hints);
   const abandon = entry === null ? '' : `${hints.other('restore', '--abandon').text}, then `;
   throw CommandFailed.of('recovery-refused', 4, [
     'A part of the data has lost all its replicas.',
     `Decide whether to replace all data with a backup: ${abandon}${hints.other('restore', 'ID').text}`,
+  ]);
+}
+
+/** Safety rule: a member with damaged data shows nothing while systemd starts it again, so no advice to delete volumes rests on that. */
+function createNeedlessRefusal({ service }: Observation, hints: AccountSession['hints']): CommandFailed {
+  const starting = service.members.flatMap(({ node, answer }) =>
+    answer.kind === 'silent' && answer.problems?.some(({ kind }) => kind === 'catching-up') ? node : [],
+  );
+  if (starting.length > 0) {
+    const because = `Moult cannot tell yet whether the data is damaged on members that are still starting: ${starting.join(', ')}.`;
+    return CommandFailed.of('recovery-refused', 4, because, hints.other('status'));
+  }
+  return CommandFailed.of('recovery-refused', 4, [
+    'Most replicas may still have their data, so a repair would lose no write.',
+    'Decide whether the data of several nodes is damaged. If so, snapshot and delete their volumes, and repeat this command.',
   ]);
 }
 

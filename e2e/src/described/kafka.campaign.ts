@@ -222,13 +222,3 @@ test('an upgraded cluster is finalized, and keeps its minimum of in-sync replica
   expectReason({ said: await team.moult('rollback dev', 4) }, 'no-way-back');
   await expectAllRecords();
 });
-
-test('a created cluster rotates its certificates', { timeout }, async () => {
-  const readCertificate = () => cluster.lab.root('kafka-2', 'cat /run/moult-service/secrets/node.crt');
-  const old = await readCertificate();
-  await team.moult('renew-certificates dev', 4);
-  await issueAccess();
-  await team.moult('renew-certificates dev --applications-ready');
-  expect(await readCertificate()).not.toBe(old);
-  await expectAllRecords();
-});

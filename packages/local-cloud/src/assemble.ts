@@ -3,7 +3,7 @@ import type { Context } from './context.js';
 import { tagLagMs } from './faults/effects.js';
 import type { Faults } from './faults/faults.js';
 import { NotVisibleYet } from './faults/not-visible-yet.js';
-import { peerImages } from './image-store/peer-images.js';
+import { peerImages, peerSnapshots } from './image-store/peer-images.js';
 import { createImageStore, noImageStore } from './image-store/store-images.js';
 import type { NetworkPartition } from './firewall/partitions.js';
 import { keepTraffic } from './firewall/keep-traffic.js';
@@ -64,6 +64,7 @@ export function assemble(settings: Settings, parts: Parts): Context {
         ? noImageStore
         : createImageStore({ folder: settings.imageStore, store, host: parts.host }),
     peerImages: peerImages(settings),
+    peerSnapshots: peerSnapshots(settings),
     traffic: keepTraffic({
       plane: parts.moto,
       host: parts.host,

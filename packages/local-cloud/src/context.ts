@@ -3,7 +3,7 @@ import type { TrafficKeeper } from './firewall/keep-traffic.js';
 import type { LaunchDirectory, NetworkDirectory } from './directory.js';
 import type { Faults } from './faults/faults.js';
 import type { NotVisibleYet } from './faults/not-visible-yet.js';
-import type { PeerImages } from './image-store/peer-images.js';
+import type { PeerImages, PeerSnapshots } from './image-store/peer-images.js';
 import type { ImageStore } from './image-store/store-images.js';
 import type { MachineHost } from './machines/port.js';
 import type { BackgroundWork } from './model/background.js';
@@ -42,6 +42,7 @@ export interface Context {
   readonly roleKeys: RoleKeys;
   readonly imageStore: ImageStore;
   readonly peerImages: PeerImages;
+  readonly peerSnapshots: PeerSnapshots;
   readonly traffic: TrafficKeeper;
   /** The active network partitions, by id. */
   readonly cuts: Map<string, NetworkPartition>;

@@ -27,7 +27,7 @@ export interface HostWiring {
 
 /** The options for starting a cloud. All are optional. */
 export interface StartOptions {
-  /** The latency profile: `fast` adds no delays, and `ec2` simulates EC2's. Default: `fast`. */
+  /** The latency profile: `fast` adds almost no delays, and `ec2` simulates EC2's. Default: `fast`. */
   readonly latency?: LatencyName;
   /**
    * Whether the cloud imitates the less convenient behaviour of AWS too, such as random bytes in new encrypted volumes. The README lists

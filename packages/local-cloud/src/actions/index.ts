@@ -4,6 +4,7 @@ import { assignPrivateIpAddresses } from './assign-private-ip-addresses.js';
 import { associateIamInstanceProfile } from './associate-iam-instance-profile.js';
 import { attachVolume } from './attach-volume.js';
 import { copyImage } from './copy-image.js';
+import { copySnapshot } from './copy-snapshot.js';
 import { createImage } from './create-image.js';
 import { createLaunchTemplateVersion } from './create-launch-template-version.js';
 import { createManagedPrefixList } from './create-managed-prefix-list.js';
@@ -72,6 +73,7 @@ export const ownedActions: ReadonlyMap<string, Action> = new Map(
     authorizeSecurityGroupEgress,
     authorizeSecurityGroupIngress,
     copyImage,
+    copySnapshot,
     createImage,
     createLaunchTemplateVersion,
     createManagedPrefixList,
@@ -150,7 +152,6 @@ export const refusedActions: ReadonlySet<string> = new Set([
   'BundleInstance',
   'CancelSpotInstanceRequests',
   'ConfirmProductInstance',
-  'CopySnapshot',
   'CreateFleet',
   'CreateInstanceExportTask',
   'CreateRestoreImageTask',

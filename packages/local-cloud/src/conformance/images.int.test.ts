@@ -1,15 +1,19 @@
 import {
+  CopySnapshotCommand,
   CreateImageCommand,
+  CreateSnapshotCommand,
   DeleteSnapshotCommand,
   DeregisterImageCommand,
   DescribeImageAttributeCommand,
   DescribeImagesCommand,
+  DescribeSnapshotsCommand,
   RegisterImageCommand,
   StopInstancesCommand,
   type Image,
 } from '@aws-sdk/client-ec2';
 import { expect } from 'vitest';
 import { bootOf, waitForNextBoot } from './boots.js';
+import { disksOf } from './disks.js';
 import { runOverSsh } from './login.js';
 import { waitForState, type Place, type RunningInstance } from './place.js';
 import { api, row } from './row.js';
@@ -186,5 +190,30 @@ row(
     const before = await bootOf(machine);
     await available(await create(unique('from-running'), instance.InstanceId));
     expect(await waitForNextBoot(machine, before)).not.toBe(before);
+  },
+);
+
+const { volume, completed } = disksOf(() => ({ target, place }));
+
+row(
+  "a snapshot's copy is pending at first, stays encrypted, and has neither the original's tags nor its volume",
+  { doc: 'https://docs.aws.amazon.com/ebs/latest/userguide/ebs-copy-snapshot.html' },
+  async () => {
+    const { ec2, region: SourceRegion } = target;
+    const [VolumeId, tag] = [await volume(), { Key: 'team', Value: 'payments' }];
+    const { SnapshotId: SourceSnapshotId = '' } = await ec2.send(
+      new CreateSnapshotCommand({ VolumeId, TagSpecifications: [{ ResourceType: 'snapshot', Tags: [tag] }] }),
+    );
+    await completed(SourceSnapshotId);
+    const { SnapshotId = '' } = await ec2.send(new CopySnapshotCommand({ SourceRegion, SourceSnapshotId }));
+    const first = await eventually(`${SnapshotId} listed`, async () => {
+      const { Snapshots } = await ec2.send(new DescribeSnapshotsCommand({ SnapshotIds: [SnapshotId] }));
+      return Snapshots?.[0];
+    });
+    expect(first.State).toBe('pending');
+    const copy = await completed(SnapshotId);
+    expect(copy).toMatchObject({ Encrypted: true, VolumeSize: 1 });
+    expect(copy.VolumeId).not.toBe(VolumeId);
+    expect(copy.Tags ?? []).not.toContainEqual(tag);
   },
 );

@@ -41,6 +41,7 @@ const makers: Readonly<Record<string, Maker>> = {
   },
   CreateImageCommand: { kind: 'images', tagged: 'image', ids: one('ImageId') },
   RegisterImageCommand: { kind: 'images', tagged: 'image', ids: one('ImageId') },
+  CopySnapshotCommand: { kind: 'snapshots', tagged: 'snapshot', ids: one('SnapshotId') },
   CreateSnapshotCommand: { kind: 'snapshots', tagged: 'snapshot', ids: one('SnapshotId') },
   CreateVolumeCommand: { kind: 'volumes', tagged: 'volume', ids: one('VolumeId') },
   CreateLaunchTemplateCommand: {

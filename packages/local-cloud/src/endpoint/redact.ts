@@ -1,6 +1,6 @@
 /** Matches the last name segment of parameters that may contain a secret. Their values are never logged. */
 const secret =
-  /(^|\.)(UserData|KeyMaterial|PublicKeyMaterial|Password|NewPassword|OldPassword|SecretAccessKey|SessionToken|SecurityToken|WebIdentityToken|SAMLAssertion|TokenCode|SecretString|SecretBinary|Plaintext|CiphertextBlob|PrivateKey)(\.Value)?$/i;
+  /(^|\.)(UserData|KeyMaterial|PublicKeyMaterial|Password|NewPassword|OldPassword|SecretAccessKey|SessionToken|SecurityToken|WebIdentityToken|SAMLAssertion|TokenCode|SecretString|SecretBinary|Plaintext|CiphertextBlob|PrivateKey|PresignedUrl)(\.Value)?$/i;
 
 /** Services whose `Value` parameter may contain a secret. */
 const secretValues = new Set(['ssm', 'secretsmanager', 'kms']);

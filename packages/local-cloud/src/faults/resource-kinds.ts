@@ -60,7 +60,7 @@ const kinds: Readonly<Record<ResourceKind, Kind>> = {
   ),
   volume: byId(['CreateVolume'], 'volumeId', 'InvalidVolume.NotFound', "The volume '%' does not exist."),
   snapshot: byId(
-    ['CreateSnapshot'],
+    ['CopySnapshot', 'CreateSnapshot'],
     'snapshotId',
     'InvalidSnapshot.NotFound',
     "The snapshot '%' does not exist.",

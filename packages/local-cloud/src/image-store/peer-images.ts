@@ -6,7 +6,7 @@ import { ApiError, unsupported } from '../protocol/error.js';
 import { type RunningCloud, listRunningClouds } from '../running-clouds.js';
 import { type Entry, parseEntry } from './entry.js';
 
-/** The URL path at which a cloud serves its images to other clouds on this host. */
+/** The URL path at which a cloud serves its images and snapshots to other clouds on this host. */
 export const peerImagesPath = '/_local-cloud/images';
 
 /** An account's request for an image. */
@@ -52,34 +52,86 @@ export async function offerImage(
   };
 }
 
-/** Creates the lookup of images in other clouds. A cloud with the same account id but a different root key is unrelated and is skipped. */
-export function peerImages({ registryDir, cloudId, accountId }: Settings): PeerImages {
+/** A request for a snapshot of a data volume, by another region of the same account. */
+export interface SnapshotRequest {
+  readonly snapshotId: string;
+  /** Set when the snapshot is being copied: the file to which the source cloud writes its bytes. */
+  readonly keepAs?: string | undefined;
+}
+
+/** The properties that a copy takes from its original. */
+export interface OfferedSnapshot {
+  readonly sizeGiB: number;
+  readonly encrypted: boolean;
+}
+
+/** Finds a snapshot in the account's running cloud of another region. Undefined if it has none with this id. */
+export type PeerSnapshots = (
+  region: string,
+  request: SnapshotRequest,
+) => Promise<OfferedSnapshot | undefined>;
+
+/** Returns a snapshot for copying. Throws an ApiError unless it is complete. */
+export async function offerSnapshot(
+  { store, host }: Context,
+  { snapshotId, keepAs }: SnapshotRequest,
+): Promise<OfferedSnapshot | undefined> {
+  const snapshot = store.snapshots.get(snapshotId);
+  if (snapshot === undefined) return undefined;
+  if (snapshot.content.kind === 'root') throw unsupported('copies of a snapshot of a root volume');
+  if (snapshot.state !== 'completed') throw new ApiError('IncorrectState', 'Source snapshot is not complete');
+  if (keepAs !== undefined) await host.volumes.keepSnapshot(snapshotId, keepAs);
+  return { sizeGiB: snapshot.sizeGiB, encrypted: snapshot.encrypted };
+}
+
+/** Creates the lookup of images in other clouds. */
+export function peerImages(settings: Settings): PeerImages {
   return async (region, request) => {
-    const running = await listRunningClouds({ registryDir });
-    const key = running.find((one) => one.cloudId === cloudId)?.credentials.accessKeyId;
-    for (const peer of running.filter((one) => one.region === region && one.cloudId !== cloudId)) {
-      const { accountId: ownerId = defaultAccountId } = peer;
-      if (ownerId === accountId && peer.credentials.accessKeyId !== key) continue;
-      const entry = await query(peer, request);
-      if (entry !== undefined) return { ...entry, ownerId };
+    for (const peer of await listPeers(settings, region)) {
+      const answer = await query(peer, request);
+      if (answer !== undefined) return { ...parseEntry(answer), ownerId: peer.accountId };
     }
     return undefined;
   };
+}
+
+const offeredSchema = z.object({ sizeGiB: z.number(), encrypted: z.boolean() });
+
+/** Creates the lookup of snapshots in the account's other regions. */
+export function peerSnapshots(settings: Settings): PeerSnapshots {
+  return async (region, request) => {
+    const peer = (await listPeers(settings, region)).find((one) => one.accountId === settings.accountId);
+    const answer = peer && (await query(peer, request));
+    return answer === undefined ? undefined : offeredSchema.parse(JSON.parse(answer));
+  };
+}
+
+/** The other running clouds of a region. A cloud with the same account id but a different root key is unrelated and is skipped. */
+async function listPeers(
+  { registryDir, cloudId, accountId }: Settings,
+  region: string,
+): Promise<readonly Required<RunningCloud>[]> {
+  const running = await listRunningClouds({ registryDir });
+  const key = running.find((one) => one.cloudId === cloudId)?.credentials.accessKeyId;
+  return running
+    .filter((one) => one.region === region && one.cloudId !== cloudId)
+    .map((one) => ({ accountId: defaultAccountId, ...one }))
+    .filter((one) => one.accountId !== accountId || one.credentials.accessKeyId === key);
 }
 
 const refusal = z.object({ code: z.string(), message: z.string() });
 
 async function query(
   { endpoint, credentials }: RunningCloud,
-  request: ImageRequest,
-): Promise<Entry | undefined> {
+  request: ImageRequest | SnapshotRequest,
+): Promise<string | undefined> {
   const response = await fetch(`${endpoint}${peerImagesPath}`, {
     method: 'POST',
     headers: { authorization: `Bearer ${credentials.secretAccessKey}` },
     body: JSON.stringify(request),
     signal: AbortSignal.timeout(30_000),
   });
-  if (response.ok) return parseEntry(await response.text());
+  if (response.ok) return response.text();
   if (response.status === 404) return undefined;
   const { code, message } = refusal.parse(await response.json());
   throw new ApiError(code, message);

@@ -13,6 +13,7 @@ export interface LatencyProfile {
   readonly addressMove: Span;
   readonly image: Span;
   readonly snapshot: Span;
+  readonly snapshotCopy: Span;
   /** The time until a modified volume has its new size and performance. */
   readonly modify: Span;
   /** The further time until a volume modification is completed. */
@@ -23,7 +24,7 @@ export interface LatencyProfile {
 
 const none: Span = [0, 0];
 
-/** The profiles by name. `fast` adds no delays but keeps stale reads, because code that depends on fresh reads is wrong. */
+/** The profiles by name. `fast` keeps only stale reads and pending copies, because code that depends on their absence is wrong. */
 export const latencyProfiles: Readonly<Record<LatencyName, LatencyProfile>> = {
   fast: {
     boot: none,
@@ -34,6 +35,8 @@ export const latencyProfiles: Readonly<Record<LatencyName, LatencyProfile>> = {
     addressMove: none,
     image: none,
     snapshot: none,
+    // Longer than the staleness, so that a caller sees the copy pending.
+    snapshotCopy: [1000, 2000],
     modify: none,
     optimize: none,
     // Long enough that an immediate read usually misses the write, but short enough for unit tests.
@@ -58,6 +61,9 @@ export const latencyProfiles: Readonly<Record<LatencyName, LatencyProfile>> = {
     // is used, so that rehearsals finish in reasonable time.
     image: [60_000, 180_000],
     snapshot: [20_000, 60_000],
+    // A copy is "completed on a best-effort basis" (https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_CopySnapshot.html), and the
+    // shortest duration that can be ordered is 15 minutes. Less is used, as for images.
+    snapshotCopy: [120_000, 300_000],
     // "Size changes usually take a few seconds"; optimizing takes "from a few minutes to a few hours"
     // (https://docs.aws.amazon.com/ebs/latest/userguide/monitoring-volume-modifications.html): the low end, as for images.
     modify: [2000, 8000],

@@ -14,6 +14,7 @@ export const ec2OnlyParameters: Readonly<Record<string, readonly string[]>> = {
     'DestinationOutpostArn',
     'SnapshotCopyCompletionDurationMinutes',
   ],
+  CopySnapshot: ['CompletionDurationMinutes', 'DestinationAvailabilityZone', 'DestinationOutpostArn'],
   CreateImage: [
     'BlockDeviceMapping.N.Ebs.AvailabilityZone',
     'BlockDeviceMapping.N.Ebs.AvailabilityZoneId',

@@ -27,6 +27,7 @@ export const wellFormed: Readonly<Record<string, string>> = {
   'SecurityGroupRule.1.SecurityGroupRule.IpProtocol': 'tcp',
   'IamInstanceProfile.Name': 'p',
   SourceImageId: 'ami-0123456789abcdef0',
+  SourceSnapshotId: 'snap-0123456789abcdef0',
   SourceRegion: 'us-east-1',
   'LaunchPermission.Add.1.UserId': '123456789012',
   'CreateVolumePermission.Add.1.UserId': '123456789012',

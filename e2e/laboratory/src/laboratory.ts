@@ -69,10 +69,26 @@ export class Laboratory implements AsyncDisposable {
     process.stdout.write(`MOULT_SEED=${String(seed)}\n`);
     const store = like.baseImages === 'debian-amis' ? amiImageStore : imageStore;
     const cloud = await LocalCloud.start({ strict: true, imageStore: store, ...like, seed });
+    const own = like.imageStore === undefined ? ['v1', 'v2'] : [];
+    const folders = [...own.map((version) => `images/${service.name}/${version}`), ...images];
+    return Laboratory.#openOn(service, cloud, folders, operatorLink);
+  }
+
+  /** Starts another region of the same account, which has the operator's key pair and no images. Dispose of it first. */
+  async openRegion(region: string): Promise<Laboratory> {
+    const options = { strict: true, seed: this.cloud.seed, region, accountOf: this.cloud };
+    return Laboratory.#openOn(this.service, await LocalCloud.start(options), [], undefined);
+  }
+
+  static async #openOn(
+    service: ServiceDefinition,
+    cloud: LocalCloud,
+    images: readonly string[],
+    operatorLink: StartOptions['operatorLink'],
+  ): Promise<Laboratory> {
     try {
       const lab = new Laboratory(service, cloud, await mkdtemp(join(tmpdir(), 'moult-lab-')));
-      const own = ['v1', 'v2'].map((version) => `images/${service.name}/${version}`);
-      await lab.#furnish(like.imageStore === undefined ? [...own, ...images] : images);
+      await lab.#furnish(images);
       await cloud.setOperatorLink(operatorLink);
       return lab;
     } catch (error) {

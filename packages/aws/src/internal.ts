@@ -55,7 +55,7 @@ export { type ReachedService, readVpcRoutes, subnetRoute } from './ec2/vpc-route
 export { readProtection } from './ec2/protection.js';
 export type { Ec2Parts } from './ec2/machines.js';
 export { tagKeys, tagOf } from './ec2/tags.js';
-export { listObjects, type ObjectLocation } from './s3/objects.js';
+export { listFolder, listObjects, type ObjectLocation } from './s3/objects.js';
 export type { SshLogin } from './guest/ssh-pool.js';
 export { runScript } from './guest/query-guest.js';
 export { initialisedCommand, markEmpty, readFormatStage } from './guest/format-mark.js';
@@ -91,7 +91,13 @@ export {
 } from './backup/load-snapshot.js';
 export { stagedPath, stagingPath } from './backup/staging-scripts.js';
 export { initializationMiBps, SourceVolumes } from './backup/source-volumes.js';
-export { startSnapshot, type VolumeSnapshot, listVolumeSnapshots } from './backup/volume-snapshots.js';
+export {
+  startSnapshot,
+  startSnapshotCopy,
+  type VolumeSnapshot,
+  listVolumeSnapshots,
+} from './backup/volume-snapshots.js';
+export { isArchiveReplicated } from './backup/archive-replication.js';
 export {
   type RestoreEntry,
   type RestoreStage,

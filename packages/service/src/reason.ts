@@ -95,6 +95,7 @@ export const reasonCodes = [
   'applications-not-ready',
   'authentication-failed',
   'backup-incompatible',
+  'backup-not-copied',
   'backup-not-found',
   'certificates-expired',
   'cidr-overlaps',

@@ -1,6 +1,7 @@
 import { addressInvariants } from './data/addresses.js';
 import { adoptionInvariants } from './data/adoption.js';
 import { archiveInvariants } from './data/archive.js';
+import { backupCopyInvariants } from './data/backup-copies.js';
 import { backupInvariants } from './data/backups.js';
 import { indexOrderInvariants } from './data/index-order.js';
 import { initScriptInvariants } from './data/init-scripts.js';
@@ -132,6 +133,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...remedyInvariants,
   ...restoreCheckInvariants,
   ...keptStateInvariants,
+  ...backupCopyInvariants,
   ...backupInvariants,
   ...stagedCopyInvariants,
   ...survivorInvariants,

@@ -45,6 +45,7 @@ export const withoutMachines: readonly string[] = [
   'packages/aws/src/calls/',
   'packages/aws/src/network/',
   'packages/aws/src/ssh/',
+  'packages/operator/src/backup/second-region.',
   'packages/operator/src/commands/policy/',
   'packages/operator/src/rollout/checks/',
   // These tests mock modules, which unit tests cannot do because they share one module cache.
@@ -98,6 +99,7 @@ export const soakParts: Parts = {
     'e2e/src/own-cluster/repair.',
     'e2e/src/own-cluster/restore.',
     'e2e/src/own-cluster/restored-subscriber.',
+    'e2e/src/own-cluster/second-region.',
     'e2e/src/own-cluster/secrets.',
     'e2e/src/own-cluster/stalled-volume.',
     'e2e/src/own-cluster/unarchived-wal.',

@@ -27,6 +27,7 @@ const typesByPrefix: Texts = {
 /** The resource types that a call creates, whether or not it tags them. */
 const createdTypes: Readonly<Record<string, readonly string[]>> = {
   CopyImage: ['image', 'snapshot'],
+  CopySnapshot: ['snapshot'],
   CreateInternetGateway: ['internet-gateway'],
   CreateLaunchTemplate: ['launch-template'],
   CreateNetworkInterface: ['network-interface'],

@@ -7,7 +7,7 @@ import { transfer } from '../calls/transfer.js';
 import { listObjects, type ObjectLocation, Objects } from '../s3/objects.js';
 import { readInBatches } from '../s3/read-in-batches.js';
 import { removeObject, removeObjects } from '../s3/remove-objects.js';
-import { parseRecord } from '../s3/stored-record.js';
+import { keepUnknownKeys, type ParsedRecord, parseRecord } from '../s3/stored-record.js';
 import type { ClusterSecrets } from '../ssm/secrets.js';
 
 /** The description of a backup. It is stored unencrypted, and holds no secret. */
@@ -74,6 +74,22 @@ const manifestSchema: z.ZodType<BackupManifest> = z.object({
  */
 const partBytes = 8 * 1024 * 1024;
 
+/** One object of a snapshot, and its offset in the snapshot. */
+interface Part {
+  readonly name: string;
+  readonly start: number;
+}
+
+/** A backup that is about to be stored. */
+interface NewBackup {
+  readonly key: Buffer;
+  readonly saved: BackupContent['saved'];
+  readonly size: number;
+  readonly read: (part: Part) => Promise<Uint8Array>;
+  /** The manifest as it is stored. */
+  readonly record: unknown;
+}
+
 /** The backups of one cluster: encrypted objects in the state bucket, and one AES-256-GCM key for each backup in SSM. */
 export class BackupStore {
   readonly #s3: Clients['s3'];
@@ -104,22 +120,25 @@ export class BackupStore {
     file: { readonly size: number; read(at: number, length: number): Promise<Uint8Array> },
     saved: BackupContent['saved'],
   ): Promise<void> {
-    const { id } = manifest;
-    if ((await this.#objects.read(`${id}/manifest.json`)) !== null)
-      throw new Error(`The backup ${id} already exists.`);
-    const key = randomBytes(32);
-    await this.#put(key, `${id}/secrets`, Buffer.from(JSON.stringify([...saved])));
-    await this.#keys.replace(`key-${id}`, key.toString('base64'));
-    const sent = createHash('sha256');
-    for (const { name, start } of partsOf(manifest)) {
-      const part = await file.read(start, partBytes);
-      sent.update(part);
-      await this.#put(key, name, part);
-    }
-    const stored = await hashStream((await this.#open(manifest)).stream());
-    if (stored !== sent.digest('hex') || file.size !== storedBytes(manifest))
-      throw new Error(`The stored backup ${id} differs from the snapshot.`);
-    await this.#objects.put(`${id}/manifest.json`, JSON.stringify(manifest));
+    const read = ({ start }: Part): Promise<Uint8Array> => file.read(start, partBytes);
+    await this.#store(manifest, { key: randomBytes(32), saved, size: file.size, read, record: manifest });
+  }
+
+  /**
+   * Like {@link upload}, for a backup of another store, whose key it keeps. `manifest` differs from the original's only in the IDs of its EBS
+   * snapshots. Rejects if the original is damaged or gone.
+   */
+  async copyFrom(source: BackupStore, manifest: BackupManifest): Promise<void> {
+    const original = await source.#readManifest(manifest.id);
+    if (original === null) throw new Error(`The backup ${manifest.id} has been deleted.`);
+    const key = await source.#readKey(manifest.id);
+    await this.#store(manifest, {
+      key,
+      saved: (await source.#open(manifest)).saved,
+      size: storedBytes(manifest),
+      read: ({ name }) => source.#get(key, name),
+      record: keepUnknownKeys(manifest, original),
+    });
   }
 
   /** Decrypts a backup into memory. Rejects if a part is missing, changed or out of place. */
@@ -151,10 +170,9 @@ export class BackupStore {
       .reverse();
     const [complete, incomplete]: [BackupManifest[], string[]] = [[], []];
     const readManifest = async (id: string): Promise<void> => {
-      const name = `${id}/manifest.json`;
-      const stored = await this.#objects.read(name);
+      const stored = await this.#readManifest(id);
       if (stored === null) incomplete.push(id);
-      else complete.push(parseRecord(this.#objects.name(name), stored.body, manifestSchema).value);
+      else complete.push(stored.value);
     };
     if (only === undefined) await readInBatches(newestFirst, readManifest);
     else for (const id of newestFirst) if (complete.length === 0) await readManifest(id);
@@ -172,9 +190,37 @@ export class BackupStore {
     await removeObjects(this.#s3, { bucket, prefix: `${prefix}${id}/` });
   }
 
+  async #store(manifest: BackupManifest, { key, saved, size, read, record }: NewBackup): Promise<void> {
+    const { id } = manifest;
+    if ((await this.#objects.read(`${id}/manifest.json`)) !== null)
+      throw new Error(`The backup ${id} already exists.`);
+    await this.#put(key, `${id}/secrets`, Buffer.from(JSON.stringify([...saved])));
+    await this.#keys.replace(`key-${id}`, key.toString('base64'));
+    const sent = createHash('sha256');
+    for (const part of partsOf(manifest)) {
+      const bytes = await read(part);
+      sent.update(bytes);
+      await this.#put(key, part.name, bytes);
+    }
+    const stored = await hashStream((await this.#open(manifest)).stream());
+    if (stored !== sent.digest('hex') || size !== storedBytes(manifest))
+      throw new Error(`The stored backup ${id} differs from the snapshot.`);
+    await this.#objects.put(`${id}/manifest.json`, JSON.stringify(record));
+  }
+
+  async #readManifest(id: string): Promise<ParsedRecord<BackupManifest> | null> {
+    const name = `${id}/manifest.json`;
+    const stored = await this.#objects.read(name);
+    return stored === null ? null : parseRecord(this.#objects.name(name), stored.body, manifestSchema);
+  }
+
+  async #readKey(id: string): Promise<Buffer> {
+    return Buffer.from((await this.#keys.read([`key-${id}`])).get(`key-${id}`) ?? '', 'base64');
+  }
+
   async #open(manifest: BackupManifest) {
     const { id } = manifest;
-    const key = Buffer.from((await this.#keys.read([`key-${id}`])).get(`key-${id}`) ?? '', 'base64');
+    const key = await this.#readKey(id);
     const secrets = tryParseJson((await this.#get(key, `${id}/secrets`)).toString());
     const saved = new Map(z.array(z.tuple([z.string(), z.string()])).parse(secrets));
     return { saved, stream: () => this.#readParts(key, manifest) };
@@ -228,7 +274,7 @@ function storedBytes({ data }: BackupManifest): number {
   return data.kind === 'snapshot' ? data.bytes : 0;
 }
 
-function partsOf(manifest: BackupManifest): readonly { readonly name: string; readonly start: number }[] {
+function partsOf(manifest: BackupManifest): readonly Part[] {
   return Array.from({ length: Math.ceil(storedBytes(manifest) / partBytes) }, (_, index) => ({
     name: `${manifest.id}/data-${String(index)}`,
     start: index * partBytes,

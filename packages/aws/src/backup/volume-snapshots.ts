@@ -1,4 +1,9 @@
-import { CreateSnapshotCommand, type EC2Client, paginateDescribeSnapshots } from '@aws-sdk/client-ec2';
+import {
+  CopySnapshotCommand,
+  CreateSnapshotCommand,
+  type EC2Client,
+  paginateDescribeSnapshots,
+} from '@aws-sdk/client-ec2';
 import { z } from 'zod';
 import { type ClusterSite, ownerFilters, ownerTags } from '../ec2/cluster.js';
 import { tagKeys, tagOf, toTags } from '../ec2/tags.js';
@@ -8,6 +13,8 @@ export interface VolumeSnapshot {
   readonly id: string;
   /** `pending`, `completed`, or the state of an unusable snapshot. */
   readonly state: string;
+  /** Why a copy has failed, if EC2 says so. */
+  readonly stateMessage?: string | undefined;
   readonly encrypted: boolean;
   readonly sizeGiB: number;
   /** The size of the written blocks, if EC2 reports it. */
@@ -18,11 +25,13 @@ export interface VolumeSnapshot {
   readonly backup: string | undefined;
   /** The plan or restore that took this snapshot of a data volume. */
   readonly plan: string | undefined;
+  readonly tags: Readonly<Record<string, string>>;
 }
 
 const snapshotSchema = z.object({
   SnapshotId: z.string(),
   State: z.string(),
+  StateMessage: z.string().optional(),
   Encrypted: z.boolean().default(false),
   VolumeSize: z.number(),
   FullSnapshotSizeInBytes: z.number().optional(),
@@ -44,6 +53,7 @@ export async function listVolumeSnapshots(
       found.push({
         id: one.SnapshotId,
         state: one.State,
+        stateMessage: one.StateMessage,
         encrypted: one.Encrypted,
         sizeGiB: one.VolumeSize,
         fullBytes: one.FullSnapshotSizeInBytes,
@@ -51,6 +61,7 @@ export async function listVolumeSnapshots(
         node: tagOf(Tags, tagKeys.node) ?? '',
         backup: tagOf(Tags, tagKeys.backup),
         plan: tagOf(Tags, tagKeys.plan),
+        tags: Object.fromEntries(Tags.map(({ Key, Value }) => [Key, Value])),
       });
     }
   return found;
@@ -69,4 +80,31 @@ export async function startSnapshot(
     TagSpecifications: [{ ResourceType: 'snapshot', Tags: toTags(tags) }],
   });
   return z.string().parse((await ec2.send(command)).SnapshotId);
+}
+
+/**
+ * Starts to copy a completed snapshot into the client's region, with its tags and under that region's default EBS key. Returns the copy's
+ * ID, or null if the account already has as many copies in progress as EC2 allows, which is 20 for each destination. The call has no
+ * idempotency token. https://docs.aws.amazon.com/ebs/latest/userguide/ebs-copy-snapshot.html
+ */
+export async function startSnapshotCopy(
+  ec2: EC2Client,
+  { id, tags }: Pick<VolumeSnapshot, 'id' | 'tags'>,
+  sourceRegion: string,
+): Promise<string | null> {
+  // Only AWS may set the tags with its prefix.
+  const Tags = toTags(tags).filter(({ Key = '' }) => !Key.startsWith('aws:'));
+  const command = new CopySnapshotCommand({
+    SourceSnapshotId: id,
+    SourceRegion: sourceRegion,
+    Description: `Copy of ${id} in ${sourceRegion}, by Moult`,
+    Encrypted: true,
+    TagSpecifications: [{ ResourceType: 'snapshot', Tags }],
+  });
+  try {
+    return z.string().parse((await ec2.send(command)).SnapshotId);
+  } catch (error) {
+    if (error instanceof Error && error.name === 'ResourceLimitExceeded') return null;
+    throw error;
+  }
 }

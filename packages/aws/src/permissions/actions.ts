@@ -22,6 +22,8 @@ export type Limit =
   | 'roles below /moult/'
   | 'launch template and its parts'
   | 'roles that EC2 is given'
+  /** The action is granted only for a cluster whose backups are copied to another region. */
+  | 'copies of backups'
   /** The action is granted only for a cluster in an existing VPC; see `network-actions.ts`. */
   | 'in a VPC of others'
   /**

@@ -5,6 +5,7 @@ import type { NeededAction } from './actions.js';
  * list with the sources.
  */
 export const environmentActions: readonly NeededAction[] = [
+  { action: 'ec2:CopySnapshot', commands: ['CopySnapshotCommand'], on: 'copies of backups' },
   // This package creates volumes only from the cluster's own snapshots. It calls CreateVpc only as a dry run, because Terraform creates the
   // VPC.
   { action: 'ec2:CreateVolume', commands: ['CreateVolumeCommand'], on: 'made inside its own' },

@@ -38,6 +38,8 @@ export interface PolicyScope {
   };
   /** The id of the Route 53 hosted zone for the cluster's DNS records. */
   readonly hostedZone?: string;
+  /** The region and the bucket to which backups are copied. */
+  readonly copies?: Pick<PolicyScope, 'region' | 'stateBucket' | 'stateBucketOwner'>;
   /** Set if upgrades check CloudWatch alarms. */
   readonly readsAlarms?: true;
   /**
@@ -66,6 +68,7 @@ export function operatorPolicy(scope: PolicyScope): PolicyDocument {
     ...networkStatements(scope),
     ...roleStatements(scope),
     ...recordStatements(scope),
+    ...copyStatements(scope),
   ];
   return { Version: '2012-10-17', Statement };
 }
@@ -222,6 +225,24 @@ function recordStatements(scope: PolicyScope): readonly Statement[] {
       // because no cluster name may contain these folders' suffixes.
       ...[operators, outputs].map((folder) => `${parameters}/${folder}*`),
     ]),
+  ];
+}
+
+/** The statements for writing, restoring and deleting the copies of backups, which have the cluster's own paths and tags in another region. */
+function copyStatements(source: PolicyScope): readonly Statement[] {
+  if (source.copies === undefined) return [];
+  const { region, stateBucket, stateBucketOwner } = source.copies;
+  const scope = { ...source, region, stateBucket, stateBucketOwner };
+  const copy = actionsOn(scope, 'copies of backups');
+  const snapshots = [formatArn(scope, 'snapshot')];
+  const owned = { StringEquals: ownerTags('aws:ResourceTag', scope) };
+  return [
+    // EC2 authorises a copy for both snapshots. It is asked in the destination's region, so the original's ARN may name either region.
+    allow('CopyFrom', copy, [formatArn(source, 'snapshot'), ...snapshots], owned),
+    allow('CopyTo', copy, snapshots, { StringEquals: ownerTags('aws:RequestTag', scope) }),
+    allow('CopyTag', ['ec2:CreateTags'], snapshots, { StringEquals: { 'ec2:CreateAction': 'CopySnapshot' } }),
+    allow('CopyUse', ['ec2:CreateVolume', 'ec2:DeleteSnapshot'], snapshots, owned),
+    ...recordStatements(scope).map((statement) => ({ ...statement, Sid: `Copy${statement.Sid ?? ''}` })),
   ];
 }
 

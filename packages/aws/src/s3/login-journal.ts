@@ -30,6 +30,13 @@ export class S3LoginJournal extends ObjectLog<LoginEntry> {
     super(s3, place, 'logins.json', entrySchema);
   }
 
+  /** Adds the entries of another journal, and removes none. Rejects if other commands keep adding theirs first. */
+  async copyFrom(source: S3LoginJournal): Promise<void> {
+    for (let attempt = 0; attempt < maxAttempts; attempt += 1)
+      if ((await this.appendMissing(source)) === 'written') return;
+    throw new Error('Other commands keep changing the copy of the journal of logins.');
+  }
+
   /** Appends an entry. Rejects if other commands keep adding theirs first. */
   async record(entry: LoginEntry): Promise<void> {
     for (let attempt = 0; attempt < maxAttempts; attempt += 1)

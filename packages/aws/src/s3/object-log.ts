@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { S3Client } from '@aws-sdk/client-s3';
 import { z } from 'zod';
 import { type ObjectLocation, Objects, unchangedSince } from './objects.js';
@@ -11,6 +12,11 @@ export interface LogHistory<Entry> {
 
 /** A log with its entries as they are stored, including the keys that this version does not know. */
 const storedSchema = z.looseObject({ version: z.literal(1), entries: z.array(z.unknown()) });
+
+interface StoredLog {
+  readonly log: z.infer<typeof storedSchema>;
+  readonly etag: string | null;
+}
 
 /** A short list of entries in one object, which grows by compare-and-set. */
 export class ObjectLog<Entry> {
@@ -35,14 +41,29 @@ export class ObjectLog<Entry> {
 
   /** Appends an entry, and leaves the rest of the object as it is stored. Returns `taken` if another entry was added since `after` was read. */
   async append(entry: Entry, after: LogHistory<Entry>): Promise<'written' | 'taken'> {
+    const stored = await this.#readStored();
+    return stored.etag === after.etag ? this.#extend(stored, [entry]) : 'taken';
+  }
+
+  /** Appends the entries of another log that this one lacks, as they are stored. Returns `taken` if this log has changed meanwhile. */
+  async appendMissing(source: ObjectLog<Entry>): Promise<'written' | 'taken'> {
+    const [own, other] = [await this.#readStored(), await source.#readStored()];
+    const missing = other.log.entries.filter(
+      (entry) => !own.log.entries.some((known) => isDeepStrictEqual(known, entry)),
+    );
+    return missing.length === 0 ? 'written' : this.#extend(own, missing);
+  }
+
+  async #readStored(): Promise<StoredLog> {
     const stored = await this.#objects.read(this.#name);
-    if ((stored?.etag ?? null) !== after.etag) return 'taken';
-    const log =
-      stored === null
-        ? { version: 1, entries: [] }
-        : parseRecord(this.#objects.name(this.#name), stored.body, storedSchema).value;
-    const body = JSON.stringify({ ...log, entries: [...log.entries, entry] });
-    const outcome = await this.#objects.write(this.#name, body, unchangedSince(after));
+    if (stored === null) return { log: { version: 1, entries: [] }, etag: null };
+    const log = parseRecord(this.#objects.name(this.#name), stored.body, storedSchema).value;
+    return { log, etag: stored.etag };
+  }
+
+  async #extend(stored: StoredLog, entries: readonly unknown[]): Promise<'written' | 'taken'> {
+    const body = JSON.stringify({ ...stored.log, entries: [...stored.log.entries, ...entries] });
+    const outcome = await this.#objects.write(this.#name, body, unchangedSince(stored));
     return outcome === 'written' ? 'written' : 'taken';
   }
 }

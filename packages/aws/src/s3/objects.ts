@@ -148,3 +148,25 @@ export async function listObjects(
   }
   return keys;
 }
+
+/** The objects and the sorted folders directly below a prefix, with their whole keys. `writtenAt` is in ms. */
+export interface FolderListing {
+  readonly files: readonly { readonly key: string; readonly writtenAt: number }[];
+  readonly folders: readonly string[];
+}
+
+/** Lists one level below a prefix. Rejects with S3's error. */
+export async function listFolder(
+  s3: S3Client,
+  { bucket: Bucket, prefix: Prefix }: ObjectLocation,
+): Promise<FolderListing> {
+  const files: FolderListing['files'][number][] = [];
+  const folders: string[] = [];
+  const pages = paginateListObjectsV2({ client: s3 }, { Bucket, Prefix, Delimiter: '/' });
+  for await (const { Contents = [], CommonPrefixes = [] } of pages) {
+    for (const { Key = '', LastModified } of Contents)
+      files.push({ key: Key, writtenAt: LastModified?.getTime() ?? 0 });
+    folders.push(...CommonPrefixes.flatMap((one) => one.Prefix ?? []));
+  }
+  return { files, folders: folders.sort() };
+}

@@ -32,6 +32,25 @@ export async function selectCloud(
 }
 
 /**
+ * Returns the settings of clients for another region of the same account, with the same credentials. An endpoint serves one region, so on a
+ * local cloud this is the other local cloud with the same root key.
+ * @throws {CommandFailed} (1) if there is no such local cloud.
+ */
+export async function selectOtherRegion(
+  { kind, client }: CloudAccess,
+  region: string,
+  running: () => Promise<readonly LocalEndpoint[]> = listLocalClouds,
+): Promise<CloudAccess['client']> {
+  if (kind === 'aws') return { ...client, region };
+  const clouds = await running();
+  const key = clouds.find(({ endpoint }) => endpoint === client.endpoint)?.credentials.accessKeyId;
+  const other = clouds.find((one) => one.region === region && one.credentials.accessKeyId === key);
+  if (other !== undefined) return { ...client, region, endpoint: other.endpoint };
+  const because = `No local cloud in ${region} shares the account of ${client.endpoint ?? 'this one'}.`;
+  throw CommandFailed.of('no-local-cloud', 1, because);
+}
+
+/**
  * Lists the local clouds running on this machine. `@moult/local-cloud` is imported lazily, because loading it would take half of a
  * command's startup time.
  */

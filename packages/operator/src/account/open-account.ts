@@ -5,7 +5,7 @@ import { newClients } from '@moult/aws';
 import type { CloudAccess } from './cloud-access.js';
 
 /** Creates a cloud's clients, whose connections are closed when they are disposed. */
-export function openClients({ client }: CloudAccess): Clients & Disposable {
+export function openClients({ client }: Pick<CloudAccess, 'client'>): Clients & Disposable {
   const clients = newClients(client);
   return { ...clients, [Symbol.dispose]: () => closeClients(clients) };
 }

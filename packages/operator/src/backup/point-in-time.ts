@@ -1,8 +1,11 @@
+import { listFolder } from '@moult/aws/internal';
 import { CommandFailed } from '@moult/service';
 import { z } from 'zod';
-import { clusterLabel, type AccountSession } from '../provisioned/session/cluster-session.js';
+import { clusterPrefix } from '../provisioned/engine/open-cluster.js';
+import { clusterId, clusterLabel, type AccountSession } from '../provisioned/session/cluster-session.js';
 import { archiveKey, openBackupKeys } from '../provisioned/stack/archive.js';
 import type { CommandHints } from '../messages/command-hints.js';
+import { explainOtherPlace } from './other-place.js';
 import type { Restorable } from './stored-backups.js';
 
 /** ISO 8601, or PostgreSQL's notation. A time without an offset is refused, because a wrong guess would restore another hour. */
@@ -40,7 +43,7 @@ export function createOldImageRefusal(image: string, hints: CommandHints): Comma
 
 /** Describes a point in time of an environment as the source of a restore. Only a node can tell whether the archive covers it. */
 export function describePointInTime(session: AccountSession, time: string, environment: string): Restorable {
-  const { config, release } = session;
+  const { release } = session;
   return {
     time,
     manifest: {
@@ -57,13 +60,29 @@ export function describePointInTime(session: AccountSession, time: string, envir
       data: { kind: 'snapshot', bytes: 0 },
     },
     read: async () => {
-      if ((await openBackupKeys(session, environment).list()).includes(archiveKey))
-        return { snapshot: new Uint8Array(), saved: new Map() };
-      throw CommandFailed.of(
-        'backup-not-found',
-        4,
-        `${clusterLabel({ ...config, environment })} has no archive, or its key is lost.`,
-      );
+      await requireArchive(session, environment);
+      return { snapshot: new Uint8Array(), saved: new Map() };
     },
   };
+}
+
+/** @throws {CommandFailed} (4) without the archive's key, or if the archive is in another bucket and has no replica in the session's. */
+async function requireArchive(session: AccountSession, environment: string): Promise<void> {
+  const { clients, config, stateBucket: bucket } = session;
+  const label = clusterLabel({ ...config, environment });
+  const refuse = (...because: readonly string[]): CommandFailed =>
+    CommandFailed.of('backup-not-found', 4, because);
+  const hasKey = (await openBackupKeys(session, environment).list()).includes(archiveKey);
+  const elsewhere = explainOtherPlace(session, environment);
+  if (elsewhere.length === 0) {
+    if (hasKey) return;
+    throw refuse(`${label} has no archive, or its key is lost.`);
+  }
+  if (!hasKey) throw refuse(`The key of the archive of ${label} is not in ${config.region}.`, ...elsewhere);
+  const prefix = `${clusterPrefix({ ...clusterId(session), environment })}archive/`;
+  if ((await listFolder(clients.s3, { bucket, prefix })).folders.length > 0) return;
+  throw refuse(
+    `The archive of ${label} is not replicated to s3://${bucket}/${prefix}, the only place where ${config.environment} reads it.`,
+    `Replicate it, or restore a backup, or restore into an environment with the same bucket as ${environment}.`,
+  );
 }

@@ -9,6 +9,7 @@ import { CommandFailed, requireCapability } from '@moult/service';
 import { clusterPrefix } from '../provisioned/engine/open-cluster.js';
 import { clusterId, type AccountSession } from '../provisioned/session/cluster-session.js';
 import { openBackupKeys } from '../provisioned/stack/archive.js';
+import { explainOtherPlace } from './other-place.js';
 
 /** Data that can be restored: a backup, or a safety copy that an upgrade took before replacing a node. */
 export interface Restorable {
@@ -46,9 +47,17 @@ export async function findBackup(
   const { complete } = await backupsOf(session, environment).list();
   const found = complete.findLast((one) => id === undefined || one.id === id);
   if (found !== undefined) return found;
-  const because = `${environment}/${clusterId(session).cluster} has no backup${id === undefined ? '' : ` ${id}`}.`;
-  const next = session.hints.within(environment).other('backup', 'list');
-  throw CommandFailed.of('backup-not-found', 4, because, next);
+  const label = `${environment}/${clusterId(session).cluster}`;
+  const backup = id === undefined ? 'backup' : `backup ${id}`;
+  const elsewhere = explainOtherPlace(session, environment);
+  const { hints } = session;
+  if (elsewhere.length === 0) {
+    const next = hints.within(environment).other('backup', 'list');
+    throw CommandFailed.of('backup-not-found', 4, `${label} has no ${backup}.`, next);
+  }
+  const because = `No ${backup} of ${label} is within reach of ${session.config.environment}.`;
+  const next = complete.length === 0 ? undefined : hints.other('backup', `list --from ${environment}`);
+  throw CommandFailed.of('backup-not-found', 4, [because, ...elsewhere], next);
 }
 
 /** Deletes backups with their volume snapshots, and the snapshots that interrupted backups have left. Call it under the cluster's lease and the backup lease. */

@@ -1,5 +1,5 @@
 // The installed package ships the declarations of this file, so it imports only files that ship with it.
-import type { BackupOptions } from './backup/options.js';
+import type { BackupOptions } from './backup-options.js';
 import type {
   AccessGrant,
   BuiltImage,
@@ -242,7 +242,7 @@ export interface Cluster extends AsyncDisposable {
   ): Promise<ChangeResult>;
   /** Takes a backup. If `ifOlderThan` finds a recent one, it returns that instead. */
   backup(options?: BackupOptions & CommandOptions): Promise<ClusterBackup>;
-  listBackups(options?: CommandOptions): Promise<readonly ClusterBackup[]>;
+  listBackups(options?: CommandOptions & { readonly from?: string }): Promise<readonly ClusterBackup[]>;
   deleteBackup(id: string, options?: CommandOptions): Promise<void>;
   /** Restores a backup, by default the newest. `from` is the environment that has it. `to` names a time in its archive instead (ISO 8601). */
   restore(

@@ -7,6 +7,7 @@ import { withChecksOf, withDefinedChecks } from '../locate/adopted-guard.js';
 import { type DefinedCluster, requireAccount } from '../locate/defined-cluster.js';
 import { loadRecordedSession } from '../locate/recorded-sessions.js';
 import { rollBackDefined } from './rollback/run.js';
+import { chooseBackupLimit } from './status/monitoring.js';
 import type { Frontend } from '../messages/frontend.js';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 import { type SessionOptions, openSession } from '../provisioned/session/open-session.js';
@@ -74,6 +75,7 @@ export async function prepareSession(
   return {
     ...(definition === 'recorded' ? await loadRecordedSession(cluster, opened) : opened),
     rollBack,
+    maxBackupAge: chooseBackupLimit(cluster)?.maxAge,
   };
 }
 

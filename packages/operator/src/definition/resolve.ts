@@ -5,6 +5,7 @@ import { readableBy, readerAt } from '@moult/image-builder/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import type { ClusterDefinition, ImageOptions } from '../account/settings/define-cluster.js';
 import { type PinnedImage, readLockFile } from './lock-file.js';
+import { findCopyDestination, type Place, type Places } from './places.js';
 import { invalidDefinition, type Problem, resolvedProblems } from './problems.js';
 import {
   type ClusterSource,
@@ -26,6 +27,8 @@ export interface ClusterTarget extends ClusterSource {
   /** The environment's name; null for the base definition without any environment's overrides. */
   readonly environment: string | null;
   readonly access: AccessOptions;
+  /** Where all environments of the cluster are. Absent for a cluster that a rehearsal has derived. */
+  readonly places?: Places;
   readonly requireRehearsal: boolean;
   /** The name under which `moult adopt` recorded the cluster; null if it is not adopted. */
   readonly adopted: string | null;
@@ -54,7 +57,12 @@ export async function resolveCluster(
   const { access, adopted, requireRehearsal } = placeOf(options);
   const plain = withDefaults(options, image);
   const place = { environment: environment ?? 'default', access, isAdopted: adopted !== null };
-  const problems = [...resolvedProblems(plain, place), ...inheritedSourceProblems(written, options)];
+  const places = listPlaces(written);
+  const problems = [
+    ...resolvedProblems(plain, place),
+    ...inheritedSourceProblems(written, options),
+    ...copyProblems(places, environment, access),
+  ];
   if (problems.length > 0) throw invalidDefinition(where, problems);
   const recipe = adopted === null ? await readRecipe?.(plain) : undefined;
   return {
@@ -62,6 +70,7 @@ export async function resolveCluster(
     contents,
     environment,
     access,
+    places,
     requireRehearsal,
     adopted,
     imageFolder,
@@ -78,6 +87,21 @@ function inheritedSourceProblems(
   if (isSameRelease || base.source === undefined || base.source !== service.source) return [];
   const message = `is the archive of ${base.version}: give this environment one for ${service.version}`;
   return [{ key: 'service.source', message }];
+}
+
+function copyProblems(places: Places, environment: string | null, access: AccessOptions): readonly Problem[] {
+  const destination = environment === null ? null : findCopyDestination(places, environment, access);
+  return destination?.kind === 'invalid' ? [{ key: 'backup.copyTo', message: destination.because }] : [];
+}
+
+function listPlaces(written: ClusterDefinition): Places {
+  return new Map(
+    Object.entries(written.environments).map(([name, overrides]) => {
+      // The destination does not inherit a `copyTo` that names itself.
+      const base = written.backup?.copyTo === name ? merge(written, { backup: { copyTo: false } }) : written;
+      return [name, merge(base, overrides) as Place];
+    }),
+  );
 }
 
 async function withPin(
@@ -105,6 +129,7 @@ export function resolveAccess(
   const definition = withDefaults(options, { architecture: 'x86_64', files: [], scripts: [], tests: [] });
   return {
     ...placeOf(options),
+    places: listPlaces(written),
     definition,
     contents: new Map(),
     environment,

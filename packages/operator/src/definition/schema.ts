@@ -153,6 +153,7 @@ const options = {
       .union([z.string(), z.literal(false)], ageMessage)
       .refine((age) => age === false || (parseDuration(age) ?? 0) > 0, ageMessage)
       .exactOptional(),
+    copyTo: z.union([text, z.literal(false)], 'must be the name of an environment, or false').exactOptional(),
   }).exactOptional(),
   authentication: yesOrNo.exactOptional(),
   strategy: z.enum(['swap', 'replace'], 'must be swap or replace').exactOptional(),

@@ -46,6 +46,7 @@ export function locateByDefinition(cluster: DefinedCluster, throwaway?: Throwawa
       config: definedConfig(cluster, definition),
       release: toDeployment(definition, service, definition.name),
       checks: access.checks,
+      places: cluster.places,
       home,
     }),
     observers: { onTerraformCall, ...(onApplied && { onApplied }) },

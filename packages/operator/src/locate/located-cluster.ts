@@ -18,7 +18,7 @@ export interface LocatedProvisioned extends Located {
   readonly kind: 'provisioned';
   /** Merges the cluster's settings. Throws if one is missing, which a command that needs only the definition must not notice. */
   readonly readStart: () => Pick<CommandStart, 'cloud' | 'credentials'> &
-    Pick<SessionOptions, 'auth' | 'checks' | 'config' | 'home' | 'lifetime' | 'release'>;
+    Pick<SessionOptions, 'auth' | 'checks' | 'config' | 'home' | 'lifetime' | 'places' | 'release'>;
   readonly observers?: Pick<ClusterSession, 'onApplied' | 'onTerraformCall'>;
 }
 

@@ -36,6 +36,7 @@ export const clusterRecords: readonly ClusterRecord[] = [
   { name: 'lease.json', ...deleted, onDestroy: 'kept' },
   { name: 'service', ...deleted, onDestroy: 'kept' },
   { name: 'backup-lease.json', ...deleted },
+  { name: 'copy-lease.json', ...deleted },
   // A destroyed cluster can be restored.
   { name: 'backups/', ...deleted, onDestroy: 'kept' },
   { name: 'archive/', ...deleted, onDestroy: 'kept' },

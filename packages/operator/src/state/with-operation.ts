@@ -58,6 +58,12 @@ export interface LeaseRequest {
   readonly lease?: LeaseName;
 }
 
+/** The names of the leases in messages, where that is not `lease`. */
+const leaseTitles: Readonly<Partial<Record<LeaseName, string>>> = {
+  'backup-lease.json': 'backup lease',
+  'copy-lease.json': 'copy lease',
+};
+
 /**
  * Runs work outside the engine under the cluster's lease. Safety rule: the command is admitted again first, because an operation may have
  * begun since its start, for example while its prompt was open.
@@ -71,7 +77,7 @@ export function withOperation<Value>(
   const clock = runnerClock();
   const now = (): number => clock.now();
   const { again } = scope.hints;
-  const title = lease === 'backup-lease.json' ? 'backup lease' : undefined;
+  const title = lease && leaseTitles[lease];
   const who = {
     holder,
     title,

@@ -41,8 +41,8 @@ export const newerRecordInvariants: readonly DataInvariant[] = [
       {
         rule: 'a log keeps its stored entries',
         file: `${s3}/object-log.ts`,
-        find: '...log.entries',
-        put: '...after.entries',
+        find: '...stored.log.entries',
+        put: '...(await this.read()).entries',
         test: [awsTest, 'appending to a log'],
       },
       {

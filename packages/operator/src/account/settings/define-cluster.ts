@@ -177,11 +177,15 @@ export interface ClusterOptions {
   readonly pointInTimeRecovery?:
     | boolean
     | { readonly retentionDays?: number; readonly baseBackupHours?: number };
-  /**
-   * `status` reports the backup as overdue if it is older than `maxAge`, such as `26h` or `7d`. `false` sets no limit. Default in production:
-   * `26h`, which a working WAL archive satisfies too.
-   */
-  readonly backup?: { readonly maxAge?: string | false };
+  readonly backup?: {
+    /**
+     * `status` reports the backup as overdue if it is older than this, such as `26h` or `7d`. `false` sets no limit. Default in production:
+     * `26h`, which a working WAL archive satisfies too.
+     */
+    readonly maxAge?: string | false;
+    /** An environment in another region of the same account, to which `backup` copies the backups. Default: `false`, for none. */
+    readonly copyTo?: string | false;
+  };
   /** Whether a new cluster requires clients to authenticate. Default: true. */
   readonly authentication?: boolean;
   /** `swap` (default): a new instance boots before the old one stops. `replace`: afterwards. */

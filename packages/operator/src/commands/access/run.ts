@@ -34,6 +34,7 @@ import { admitSession } from '../../provisioned/session/admit-session.js';
 import { withClusterLease } from '../../provisioned/stack/with-cluster-lease.js';
 import type { CommandRequest } from './index.js';
 import type { OpenProvisioned } from '../command.js';
+import { copyRevocations } from '../../backup/stored-copies.js';
 import { readRunningStack } from '../../backup/cluster-state.js';
 
 /** New credentials, as the contents of their files. */
@@ -75,6 +76,7 @@ export async function runProvisioned(
   if (request.does === 'end') await end(at, request.name, confirm);
   else if (request.does === 'end-earlier') await endEarlierLogins(session, given, at.place, request.name);
   else await enable(at, confirm);
+  if (request.does !== 'enable') await copyRevocations(session);
   return undefined;
 }
 

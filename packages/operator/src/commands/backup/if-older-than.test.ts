@@ -54,6 +54,7 @@ test.each(['20', '0h', '1M', 'soon', ''])('the duration "%s" is refused', (ifOld
   expect(() => checkRequest({ ifOlderThan })).toThrow('must be a duration');
 });
 
-test('the option is refused with a verb', () => {
+test('an option is refused with a verb that it does not apply to', () => {
+  expect(() => checkRequest({ what: ['delete', 'a'], from: 'prod' })).toThrow('applies only');
   expect(() => checkRequest({ what: ['delete', 'a'], ifOlderThan: '20h' })).toThrow('applies only');
 });

@@ -1,12 +1,14 @@
 import type { Command } from '../command.js';
 import { yesOption } from '../options.js';
-import type { BackupOptions } from './options.js';
+import type { BackupOptions } from '../backup-options.js';
 import type { BackupResult } from './run.js';
 
 /** The request of `backup`. */
 export interface CommandRequest extends BackupOptions {
   /** `list`, or `delete` and an ID. Omit to take a backup. */
   readonly what?: readonly string[];
+  /** With `list`: the environment whose backups are listed, as far as this one can restore them. */
+  readonly from?: string | undefined;
 }
 
 /** The command `backup`. */
@@ -27,6 +29,10 @@ export const backupCommand: Command<CommandRequest, BackupResult> = {
       says: 'skip the backup if the cluster can load one that is more recent than this, such as 20h',
     },
     { flags: '--keep-ssh', says: 'leave SSH open to this machine afterwards' },
+    {
+      flags: '--from <environment>',
+      says: 'with list: the backups of that environment which restore --from finds here',
+    },
     yesOption,
   ],
   json: 'document',

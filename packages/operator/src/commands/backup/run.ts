@@ -1,8 +1,13 @@
 import type { BackupManifest } from '@moult/aws/internal';
+import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { CommandFailed, requireCapability } from '@moult/service';
 import type { CommandRequest } from './index.js';
 import { parseDuration } from '../../account/settings/duration.js';
 import { defaultKeepDays, storedLine } from '../../backup/backup.js';
+import { copyBackups, copyWaitMs } from '../../backup/copy-backups.js';
+import { chooseDestination } from '../../backup/copy-destination.js';
+import { explainOtherPlace } from '../../backup/other-place.js';
+import { deleteWithCopy } from '../../backup/stored-copies.js';
 import { takeBackup } from '../../backup/take-backup.js';
 import { readRunningStack } from '../../backup/cluster-state.js';
 import { openSsh, withBorrowedSsh } from '../../provisioned/rollout/open-ssh.js';
@@ -37,13 +42,20 @@ type CurrentBackup = BackupManifest & { readonly skipped?: true };
 /** A backup, the list of backups, or nothing after a deletion. */
 export type BackupResult = BackupList | CurrentBackup | undefined;
 
-/** Refuses an unknown verb, an invalid number of days, and an invalid duration. Pure. */
-export function checkRequest({ what = [], keepDays = defaultKeepDays, ifOlderThan }: CommandRequest): void {
+/** Refuses an unknown verb, and an option that is invalid or does not apply to it. Pure. */
+export function checkRequest(request: CommandRequest): void {
+  const { what = [], keepDays = defaultKeepDays } = request;
   const operands: Readonly<Record<string, number>> = { list: 1, delete: 2 };
   if (what[0] !== undefined && operands[what[0]] !== what.length)
     throw CommandFailed.ofInput('Use backup, backup list or backup delete ID.');
   if (!Number.isInteger(keepDays) || keepDays < 1 || keepDays > 9_999)
     throw CommandFailed.ofInput('--keep-days must be a whole number from 1 to 9999.');
+  checkVerbOptions(request);
+}
+
+function checkVerbOptions({ what = [], ifOlderThan, from }: CommandRequest): void {
+  if (from !== undefined && what[0] !== 'list')
+    throw CommandFailed.ofInput('--from applies only to backup list.');
   if (ifOlderThan === undefined) return;
   if (what.length > 0) throw CommandFailed.ofInput('--if-older-than applies only when a backup is taken.');
   if ((parseDuration(ifOlderThan) ?? 0) <= 0)
@@ -57,12 +69,21 @@ export async function runProvisioned(
 ): Promise<BackupResult> {
   requireCapability(session.release.service, 'backup');
   const [verb, id] = request.what ?? [];
-  if (verb === 'list') return list(session);
+  if (verb === 'list') return list(session, request.from ?? session.config.environment);
   if (id !== undefined) {
     await remove(session, id, confirm);
     return undefined;
   }
-  return backUpIfDue(session, request);
+  const backup = await backUpIfDue(session, request).catch(async (error: unknown) => {
+    // Earlier backups matter most when the cluster is failing. Their copies are not awaited, so that the failure is reported soon.
+    if (!session.interrupts.first.aborted)
+      await copyBackups(session, 0).catch((failure: unknown) =>
+        session.say(`warning: ${errorMessage(failure)}`),
+      );
+    throw error;
+  });
+  await copyBackups(session, copyWaitMs);
+  return backup;
 }
 
 async function backUpIfDue(session: CommandSession, request: CommandRequest): Promise<CurrentBackup> {
@@ -96,13 +117,13 @@ async function backUp(session: CommandSession, request: CommandRequest): Promise
   return manifest;
 }
 
-async function list(session: AccountSession): Promise<BackupList> {
-  const { environment } = session.config;
-  const { complete } = await backupsOf(session).list();
+async function list(session: AccountSession, environment: string): Promise<BackupList> {
+  const { complete } = await backupsOf(session, environment).list();
+  if (complete.length === 0) for (const line of explainOtherPlace(session, environment)) session.say(line);
   const ofRuns = await upgradeCopies(session, environment);
   const all = [...complete.map((manifest) => ({ manifest })), ...ofRuns];
   return {
-    label: clusterLabel(session.config),
+    label: clusterLabel({ ...session.config, environment }),
     environment,
     backups: [...complete, ...ofRuns.map(({ manifest }) => ({ ...manifest, copy: true as const }))],
     unrestorable: await listUnrestorable(session, all),
@@ -111,10 +132,14 @@ async function list(session: AccountSession): Promise<BackupList> {
 
 async function remove(session: CommandSession, id: string, confirm: Confirm): Promise<void> {
   const found = await findBackup(session, { environment: session.config.environment, id });
-  if (!(await confirm(`Delete the backup ${found.id} of ${clusterLabel(session.config)}?`)))
+  const destination = chooseDestination(session);
+  const copy = destination === null ? '' : `, and its copy in ${destination.environment}`;
+  if (!(await confirm(`Delete the backup ${found.id} of ${clusterLabel(session.config)}${copy}?`)))
     throw createDecline();
   await withBackupLease(session, () =>
-    withClusterLease(session, (leased) => deleteBackups(leased.session, [found.id])),
+    deleteWithCopy(session, found.id, () =>
+      withClusterLease(session, (leased) => deleteBackups(leased.session, [found.id])),
+    ),
   );
   session.say(`deleted the backup ${found.id}`);
 }

@@ -1,3 +1,4 @@
+import { allows } from '@moult/aws/internal';
 import { expect, test } from 'vitest';
 import type { SessionOptions } from '../../provisioned/session/open-session.js';
 import { runInAccount as buildProvisionedPolicy } from './run.js';
@@ -74,4 +75,46 @@ test('a policy allows the tunnel through its Instance Connect Endpoint, and none
     'arn:aws:ec2:eu-central-1:123456789012:instance-connect-endpoint/eice-0a',
   ]);
   expect(await tunnels('ops@bastion')).toEqual([]);
+});
+
+test('with backup.copyTo, the policy covers the copies of this cluster, and of no other', async () => {
+  const places = new Map([
+    ['prod', { backup: { copyTo: 'dr' } }],
+    ['dr', { region: 'eu-west-1' }],
+  ]);
+  const options = {
+    config: { environment: 'prod', region: 'eu-central-1', keyPair: 'operator' },
+    release: { service: { name: 'consul' }, image: { name: 'consul', version: 'v2' } },
+    places,
+  } as unknown as SessionOptions;
+  const parts = await Promise.all(
+    [1, 2].map((part) => buildProvisionedPolicy(options, { part, account: '123456789012' })),
+  );
+  const policy = { Version: '2012-10-17', Statement: parts.flatMap(({ Statement }) => Statement) } as const;
+  const listAllowed = (name: string): readonly boolean[] => {
+    const tags = (key: string) => ({
+      [`aws:${key}/moult:environment`]: name,
+      [`aws:${key}/moult:cluster`]: 'consul',
+    });
+    const snapshot = 'arn:aws:ec2:eu-west-1::snapshot/snap-1';
+    const requests = [
+      ['ec2:CopySnapshot', 'arn:aws:ec2:eu-central-1::snapshot/snap-1', tags('ResourceTag')],
+      ['ec2:CopySnapshot', snapshot, tags('RequestTag')],
+      ['ec2:CreateVolume', snapshot, tags('ResourceTag')],
+      ['ec2:DeleteSnapshot', snapshot, tags('ResourceTag')],
+      [
+        's3:PutObject',
+        `arn:aws:s3:::moult-state-123456789012-eu-west-1/moult/${name}/consul/logins.json`,
+        { 'aws:ResourceAccount': '123456789012' },
+      ],
+      [
+        'ssm:PutParameter',
+        `arn:aws:ssm:eu-west-1:123456789012:parameter/moult/${name}/consul-access-backups/key-1`,
+        {},
+      ],
+    ] as const;
+    return requests.map(([action, resource, context]) => allows(policy, { action, resource, context }));
+  };
+  expect(listAllowed('prod')).not.toContain(false);
+  expect(listAllowed('dr')).not.toContain(true);
 });

@@ -1,11 +1,18 @@
 import { operatorPolicy } from '@moult/aws';
 import { partitionOf } from '@moult/cluster-stack/internal';
 import { defaultStateBucket } from '../../account/default-state-bucket.js';
+import { findCopyDestination } from '../../definition/places.js';
 import { alarmScope } from '../../rollout/checks/runner-checks.js';
 import { clusterId } from '../../provisioned/session/cluster-session.js';
 import { networkScope } from '../../provisioned/preflight/network-scope.js';
 import { CommandFailed } from '@moult/service';
-import { type PolicyDocument, findSubnets, readCallerIdentity, withTunnel } from '@moult/aws/internal';
+import {
+  type PolicyDocument,
+  type PolicyScope,
+  findSubnets,
+  readCallerIdentity,
+  withTunnel,
+} from '@moult/aws/internal';
 import { buildAdoptedPolicy } from './adopted-policy.js';
 import { deriveImagePolicy } from './image-permissions.js';
 import type { DefinedCluster } from '../../locate/defined-cluster.js';
@@ -39,7 +46,7 @@ export async function runAdopted(
  * @throws {CommandFailed} if the account or the part is invalid, or the whole policy is too large for IAM.
  */
 export async function runInAccount(
-  parts: Pick<SessionOptions, 'checks' | 'config' | 'release' | 'cloud' | 'say'>,
+  parts: Pick<SessionOptions, 'checks' | 'config' | 'places' | 'release' | 'cloud' | 'say'>,
   { account: given, part }: CommandRequest,
 ): Promise<PolicyDocument> {
   const { config, release } = parts;
@@ -64,9 +71,21 @@ export async function runInAccount(
     ...clusterId(parts),
     image: release.image.name,
     ...alarmScope(parts.checks),
+    ...copyScope(parts, account),
     ...(release.stack === undefined ? {} : { defined: { rolePolicies: release.stack.rolePolicies ?? [] } }),
   });
   return policyToPrint(withTunnel(whole, { via: config.via, partition, account, region }), part);
+}
+
+/** The destination of `backup.copyTo`. An invalid one has been refused with the definition. Pure. */
+function copyScope(
+  { places, config }: Pick<SessionOptions, 'config' | 'places'>,
+  account: string,
+): Pick<PolicyScope, 'copies'> {
+  const destination = findCopyDestination(places, config.environment, {});
+  if (destination?.kind !== 'valid') return {};
+  const { region, stateBucket = defaultStateBucket(account, region), stateBucketOwner } = destination.place;
+  return { copies: { region, stateBucket, stateBucketOwner } };
 }
 
 /** The VPC of the configured subnets, or the ARN wildcard `*` if it cannot be read. */

@@ -2,6 +2,7 @@ import { readCallerIdentity, type Clients, type SshAuth } from '@moult/aws/inter
 import type { Lifetime } from '@moult/cluster-stack/internal';
 import type { Entry, Observation, RunEvent } from '@moult/rolling-upgrade/internal';
 import type { Config } from '../../account/settings/config.js';
+import type { Places } from '../../definition/places.js';
 import { isProduction } from '../../definition/production.js';
 import type { RunRecords } from '../../state/current-run.js';
 import type { DesiredDeployment } from '../release/desired-deployment.js';
@@ -31,6 +32,10 @@ export interface AccountSession extends Reporter {
   readonly recorded?: readonly DesiredDeployment[] | undefined;
   /** Whether the environment's definition requires a rehearsal, which makes it production. */
   readonly requireRehearsal?: boolean;
+  /** Where the definition's environments are. Absent for a ready-made release. */
+  readonly places?: Places | undefined;
+  /** The age at which the definition's newest backup is overdue, such as `26h`. Absent if there is no limit. */
+  readonly maxBackupAge?: string | undefined;
   readonly cloud: CloudAccess;
   readonly clients: Clients;
   /** The twelve-digit id of the AWS account that the credentials belong to. */

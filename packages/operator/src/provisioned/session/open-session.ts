@@ -24,7 +24,7 @@ import { openClients, readAccountId } from '../../account/open-account.js';
 export interface SessionOptions
   extends
     Omit<CommandProcess, 'holder' | 'now'>,
-    Pick<ClusterSession, 'checks' | 'cloud' | 'config' | 'onEvent' | 'release'> {
+    Pick<ClusterSession, 'checks' | 'cloud' | 'config' | 'onEvent' | 'places' | 'release'> {
   /** The lifetime of a new throwaway environment. If omitted, it is read from the tags of the environment's resources. */
   readonly lifetime?: Lifetime;
   readonly environment: Readonly<Record<string, string | undefined>>;

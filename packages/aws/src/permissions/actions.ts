@@ -27,8 +27,8 @@ export type Limit =
   /** The action is granted only for a cluster in an existing VPC; see `network-actions.ts`. */
   | 'in a VPC of others'
   /**
-   * The action is an optional preflight read, which is skipped if denied. It is not granted, because the policy would exceed IAM's size
-   * limit.
+   * The action is an optional preflight read, which is skipped if denied. It is not granted for that, because the policy would exceed
+   * IAM's size limit.
    */
   | 'asked where allowed'
   /** The action is not granted to an operator: this package calls it, but never for a permanent cluster on AWS. */

@@ -174,3 +174,12 @@ export const retagActions: readonly NeededAction[] = [
     on: 'secrets of the cluster',
   },
 ];
+
+/**
+ * The reads with which `plan` compares security group rules with their quota. It works without them, so they are granted only for a defined
+ * cluster, and `preflight` does not require them of an existing policy.
+ */
+export const ruleQuotaActions: readonly string[] = [
+  'ec2:DescribeManagedPrefixLists',
+  'servicequotas:GetServiceQuota',
+];

@@ -1,6 +1,6 @@
 import { tagKeys } from '../ec2/tags.js';
 import { type Limit, neededActions } from './actions.js';
-import { alarmAction, environmentActions, retagActions } from './environment-actions.js';
+import { alarmAction, environmentActions, retagActions, ruleQuotaActions } from './environment-actions.js';
 import { parameterFolders } from '../ssm/parameter-folders.js';
 import { type CreatingActions, creatingActions } from './creating-actions.js';
 import {
@@ -60,6 +60,7 @@ export function operatorPolicy(scope: PolicyScope): PolicyDocument {
         ...actionsOn(scope, 'any'),
         ...(isReserving(scope) ? [reservationActions.delete] : []),
         ...(scope.readsAlarms === true ? [alarmAction.action] : []),
+        ...(scope.defined === undefined ? [] : ruleQuotaActions),
       ],
       ['*'],
     ),

@@ -118,3 +118,13 @@ test('with backup.copyTo, the policy covers the copies of this cluster, and of n
   expect(listAllowed('prod')).not.toContain(false);
   expect(listAllowed('dr')).not.toContain(true);
 });
+
+test("a definition's policy lets plan read the quota of security group rules", async () => {
+  const options = {
+    config: { environment: 'prod', region: 'eu-central-1', keyPair: 'operator' },
+    release: { service: { name: 'postgres' }, image: { name: 'postgres', version: '1' }, stack: {} },
+  } as unknown as SessionOptions;
+  const policy = await buildProvisionedPolicy(options, { account: '123456789012' });
+  for (const action of ['ec2:DescribeManagedPrefixLists', 'servicequotas:GetServiceQuota'])
+    expect(allows(policy, { action, resource: '*' })).toBe(true);
+});

@@ -51,7 +51,6 @@ export class MemoryObjects {
   }
 
   #answer(command: object): object {
-    if (command instanceof HeadBucketCommand) return {};
     if (command instanceof GetObjectCommand) return this.#get(command.input.Key ?? '');
     if (command instanceof PutObjectCommand) return this.#put(command.input);
     if (command instanceof ListObjectsV2Command) return this.#list(command.input);

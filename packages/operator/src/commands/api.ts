@@ -1,5 +1,4 @@
 // The installed package ships the declarations of this file, so it imports only files that ship with it.
-import type { BackupOptions } from './backup-options.js';
 import type {
   AccessGrant,
   BuiltImage,
@@ -100,6 +99,15 @@ export interface ApplyOptions extends RolloutOptions, Pick<PlanOptions, 'acceptL
 export interface FinalizeOptions extends CommandOptions {
   /** Whether to store a backup first. Default: true. */
   readonly backup?: boolean | undefined;
+}
+
+/** The options for taking a backup. */
+export interface BackupOptions {
+  readonly keepDays?: number | undefined;
+  /** A duration such as `20h`. No backup is taken if the cluster can load a more recent one. */
+  readonly ifOlderThan?: string | undefined;
+  /** Leaves SSH open to this machine, instead of returning it to the address that had it. */
+  readonly keepSsh?: boolean | undefined;
 }
 
 /** The options of `build`. */

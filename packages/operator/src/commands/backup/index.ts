@@ -1,6 +1,6 @@
+import type { BackupOptions } from '../api.js';
 import type { Command } from '../command.js';
 import { yesOption } from '../options.js';
-import type { BackupOptions } from '../backup-options.js';
 import type { BackupResult } from './run.js';
 
 /** The request of `backup`. */

@@ -76,6 +76,11 @@ const metrics: readonly Metric[] = [
     read: ({ status }) => sampleTime(status?.backup?.at),
   },
   {
+    name: 'moult_backup_copy_timestamp_seconds',
+    help: 'The time of the newest backup in the second region.',
+    read: ({ status }) => sampleTime(status?.copies?.kind === 'read' ? status.copies.newest?.at : null),
+  },
+  {
     name: 'moult_archive_timestamp_seconds',
     help: 'The last upload to the WAL archive.',
     read: ({ status }) => sampleTime(status?.archive?.lastArchivedAt),

@@ -94,7 +94,7 @@ ${readPermissions}
 ${shellDefaults}
 
 jobs:
-${listJob(installSteps(manager), `'map(select(env.GITHUB_EVENT_NAME != "pull_request" or (.adopted | not)))'`)}
+${listJob(installSteps(manager), `'map(select(.copyDestination | not) | select(env.GITHUB_EVENT_NAME != "pull_request" or (.adopted | not)))'`)}
 
 ${rehearsePullRequest(installSteps(manager, 2))}
 
@@ -252,7 +252,7 @@ ${readPermissions}
 ${shellDefaults}
 
 jobs:
-${listJob(install, "'map(select(.adopted | not))'")}
+${listJob(install, "'map(select(.adopted or .copyDestination | not))'")}
 
   # This job uses the GitHub environment without reviewers, who would have to approve each backup. It is not in the
   # concurrency group of apply, where it would cancel a pending job: the cluster's lease keeps the two apart.

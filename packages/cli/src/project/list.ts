@@ -20,12 +20,17 @@ interface ListEntry {
   readonly image: string | null;
   readonly adopted: boolean;
   readonly requireRehearsal: boolean;
+  /** Present if another environment copies its backups here. It then has no cluster until a restore. */
+  readonly copyDestination?: true;
 }
 
 /** Validates the configuration file, and prints each cluster in each environment. */
 export async function list(invocation: DefinedInvocation): Promise<void> {
   const entries: ListEntry[] = [];
   for (const written of selectClusters(await loadClusters(invocation.folder), {})) {
+    const destinations = Object.values(written.environments).map(
+      ({ backup }) => backup?.copyTo ?? written.backup?.copyTo,
+    );
     for (const environment of Object.keys(written.environments)) {
       const { definition, access, pinned, adopted, requireRehearsal } = await resolveDefinedCluster(
         invocation,
@@ -42,6 +47,7 @@ export async function list(invocation: DefinedInvocation): Promise<void> {
         image: definition.image.id ?? pinned?.imageId ?? null,
         adopted: adopted !== null,
         requireRehearsal,
+        ...(destinations.includes(environment) && { copyDestination: true }),
       });
     }
   }
@@ -71,8 +77,13 @@ function rowOf({
   image,
   adopted,
   requireRehearsal,
+  copyDestination,
 }: ListEntry): string[] {
-  const notes = [...(adopted ? ['adopted'] : []), ...(requireRehearsal ? ['requires a rehearsal'] : [])];
+  const notes = [
+    ...(adopted ? ['adopted'] : []),
+    ...(requireRehearsal ? ['requires a rehearsal'] : []),
+    ...(copyDestination ? ['receives copies of backups'] : []),
+  ];
   return [
     cluster,
     environment,

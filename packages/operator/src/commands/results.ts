@@ -78,6 +78,17 @@ export interface ClusterStatus {
     /** Present if `restore` would refuse the newest backup. */
     readonly unrestorable?: { readonly id: string; readonly because: string };
   } | null;
+  /** The backups in the environment that `backup.copyTo` names. Absent without that key. */
+  readonly copies?:
+    | { readonly kind: 'unreadable'; readonly destination: string; readonly because: string }
+    | {
+        readonly kind: 'read';
+        readonly destination: string;
+        readonly newest: { readonly id: string; readonly at: string; readonly ageSeconds: number } | null;
+        readonly isOverdue: boolean;
+        /** Null without `pointInTimeRecovery`. */
+        readonly isArchiveReplicated: boolean | null;
+      };
   /** Absent unless the cluster exists and has `pointInTimeRecovery`. */
   readonly archive?: ArchiveStatus;
   /** `daysLeft` is rounded down, and negative after the expiry. Null if they cannot be read; absent if there is no cluster. */

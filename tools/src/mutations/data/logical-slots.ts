@@ -157,8 +157,8 @@ export const logicalSlotInvariants: readonly DataInvariant[] = [
       ),
       inObserver('driver/observe')(
         'an observation has the slots at risk',
-        '...slots, cautions:',
-        'cautions:',
+        '...slots, alerts:',
+        'alerts:',
         'does not copy',
       ),
       inOperator('rollout/plan-rollout')(

@@ -23,7 +23,7 @@ export const monitoringInvariants: readonly DataInvariant[] = [
         file: source('commands/status/judge-status'),
         find: '!isLive || out.length !== 1',
         put: '!isLive',
-        test: [checkTest, 'out in a run that is under-way'],
+        test: [checkTest, 'out in a run that is'],
       },
     ],
     callSites: [
@@ -32,7 +32,7 @@ export const monitoringInvariants: readonly DataInvariant[] = [
         file: source('commands/status/run'),
         find: 'findings: [...findings, ...ec2.findings],',
         put: 'findings: ec2.findings,',
-        test: [checkTest, 'a node that is terminated'],
+        test: [checkTest, 'a node that is'],
       },
     ],
   },
@@ -42,8 +42,8 @@ export const monitoringInvariants: readonly DataInvariant[] = [
       {
         rule: 'a stopped instance is not gone',
         file: judge,
-        find: ' && isRetired === true',
-        put: '',
+        find: 'isRetired === true',
+        put: 'true',
         test: [repairTest, 'that a person has stopped'],
       },
       {
@@ -56,8 +56,8 @@ export const monitoringInvariants: readonly DataInvariant[] = [
       {
         rule: "the volume's instance must be listed",
         file: judge,
-        find: ' && isHolderListed',
-        put: '',
+        find: 'areAllGone && isHolderListed',
+        put: 'areAllGone',
         test: [repairTest, 'a terminated predecessor'],
       },
       {

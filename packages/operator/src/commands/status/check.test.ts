@@ -1,5 +1,6 @@
 import { type Breakage, breakNode } from '@moult/rolling-upgrade/simulator';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import * as copies from '../../backup/copy-status.js';
 import { createCluster, problem } from '../../testing/troubled-cluster.js';
 import type { SimulatedOperator } from '../../testing/simulated-operator.js';
 import { type JudgedStatus, judgeStatus } from './judge-status.js';
@@ -112,7 +113,29 @@ test.each([
 const expiring = (name: string, daysLeft: number) => ({ certificates: [{ name, expires: '', daysLeft }] });
 const archiving = (kind: string) => ({ archive: { problems: [{ kind, message: '' }] } as never });
 
+const newest = { id: '', at: '', ageSeconds: 0 };
+const copied = {
+  kind: 'read',
+  destination: 'dr',
+  newest,
+  isOverdue: false,
+  isArchiveReplicated: true,
+} as const;
+
+test("the check reads the second region's copies", async () => {
+  vi.spyOn(copies, 'readCopyStatus').mockResolvedValue({
+    kind: 'unreadable',
+    destination: 'dr',
+    because: '',
+  });
+  expect(await check(createChecked().operator)).toEqual(['unknown', 'unknown copies-unreadable dr']);
+});
+
 test.each<[JudgedStatus, string]>([
+  [{ copies: copied }, 'healthy'],
+  [{ copies: { ...copied, isOverdue: true } }, 'critical'],
+  [{ copies: { ...copied, newest: null } }, 'warning'],
+  [{ copies: { ...copied, isArchiveReplicated: false } }, 'warning'],
   [{ backup: null }, 'unknown'],
   [{ certificates: null }, 'unknown'],
   [{ backup: null, ...expiring('ca', 29) }, 'unknown'],

@@ -3,7 +3,7 @@ import type { Differences } from '../../rollout/managed-cluster.js';
 import type { ClusterStatus, StatusFinding } from '../results.js';
 
 /** The parts of a status that its verdict depends on. */
-export interface JudgedStatus extends Pick<ClusterStatus, 'archive' | 'backup' | 'certificates'> {
+export interface JudgedStatus extends Pick<ClusterStatus, 'archive' | 'backup' | 'certificates' | 'copies'> {
   /** The findings about the nodes. */
   readonly findings?: readonly StatusFinding[];
   readonly unfinished?: readonly { readonly kind: string; readonly message: string }[];
@@ -30,6 +30,7 @@ export function judgeStatus(
       message,
     })),
     ...judgeBackup(status),
+    ...judgeCopies(status),
     ...judgeArchiveProblems(status),
     ...judgeCertificates(status),
   ].toSorted((one, other) => severities.indexOf(one.severity) - severities.indexOf(other.severity));
@@ -103,6 +104,30 @@ function judgeBackup({ backup }: JudgedStatus): readonly StatusFinding[] {
   if (unrestorable !== undefined) {
     const message = `The newest backup, ${unrestorable.id}, cannot be restored. Take another one.`;
     findings.push({ kind: 'backup-unrestorable', severity: 'warning', message });
+  }
+  return findings;
+}
+
+/** The findings about the backups in the second region. Pure. */
+export function judgeCopies({ copies }: Pick<JudgedStatus, 'copies'>): readonly StatusFinding[] {
+  if (copies === undefined) return [];
+  const subject = copies.destination;
+  if (copies.kind === 'unreadable') {
+    const message = `The copies in ${subject} cannot be read: ${copies.because}`;
+    return [{ kind: 'copies-unreadable', severity: 'unknown', subject, message }];
+  }
+  const { newest, isOverdue, isArchiveReplicated } = copies;
+  const findings: StatusFinding[] = [];
+  if (isOverdue || newest === null) {
+    const message =
+      newest === null
+        ? `${subject} has no complete copy of a backup.`
+        : `The newest copy in ${subject} is from ${newest.at}.`;
+    findings.push({ kind: 'copy-overdue', severity: isOverdue ? 'critical' : 'warning', subject, message });
+  }
+  if (isArchiveReplicated === false) {
+    const message = `The WAL archive is not replicated to ${subject}, so only whole backups can be restored there.`;
+    findings.push({ kind: 'archive-unreplicated', severity: 'warning', subject, message });
   }
   return findings;
 }

@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { describeExpiry } from '../../adopted/certificate-ends.js';
+import { type CopyStatus, readCopyStatus } from '../../backup/copy-status.js';
 import { assessBackups, describeUnrestorable } from '../../backup/restorable-backups.js';
 import { parseDuration } from '../../account/settings/duration.js';
 import { isProduction } from '../../definition/production.js';
@@ -11,10 +12,12 @@ import {
   type MemberSession,
 } from '../../provisioned/session/cluster-session.js';
 import { describeArchive, readArchiveStatus } from './archive-status.js';
+import { judgeCopies } from './judge-status.js';
 import { unknownArchive } from './judge-archive.js';
 import type { ArchiveStatus, ClusterStatus } from '../results.js';
 
-type Monitoring = Required<Pick<ClusterStatus, 'backup' | 'certificates'>> & Pick<ClusterStatus, 'archive'>;
+type Monitoring = Required<Pick<ClusterStatus, 'backup' | 'certificates'>> &
+  Pick<ClusterStatus, 'archive' | 'copies'>;
 
 /** The age at which the newest backup is overdue. */
 interface BackupLimit {
@@ -47,11 +50,23 @@ export async function readMonitoring(
   );
   const refresh = session.hints.other('build', '--refresh').text;
   for (const line of archive === undefined ? [] : describeArchive(archive, refresh)) session.say(line);
-  const [backup, certificates] = await Promise.all([
+  const [backup, certificates, copies] = await Promise.all([
     readBackupAge(session, archive, limit).catch(warnOfUnreadable(session, 'backups')),
     readCertificates(session).catch(warnOfUnreadable(session, 'certificates')),
+    readCopyStatus(session),
   ]);
-  return { backup, certificates, ...(archive && { archive }) };
+  for (const line of copies === null ? [] : describeCopies(copies)) session.say(line);
+  return { backup, certificates, ...(archive && { archive }), ...(copies && { copies }) };
+}
+
+function describeCopies(copies: CopyStatus): readonly string[] {
+  const warnings = judgeCopies({ copies }).map(({ message }) => `warning: ${message}`);
+  if (copies.kind === 'unreadable' || copies.newest === null) return warnings;
+  const { id, ageSeconds } = copies.newest;
+  return [
+    `the newest copy in ${copies.destination}, ${id}, is ${(ageSeconds / 3_600).toFixed(1)} h old`,
+    ...warnings,
+  ];
 }
 
 /** A release reports its certificates, and its backup only in production. */

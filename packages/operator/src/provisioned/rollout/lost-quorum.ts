@@ -31,6 +31,6 @@ export function adviseWithoutRepair(
     !lacksVoters && service.unsafe.some(({ setting, value }) => setting === 'alarm' && value === 'NOSPACE');
   const decision = isFull
     ? `No member can be rebuilt during the alarm. Decide whether you can shrink the data and clear it. If you cannot, ${remedy}`
-    : `The running members have no quorum. Decide whether they can regain it: wait for an election, and stop any instance that hangs. If they cannot, ${remedy}`;
+    : `The running members are electing a leader, or have no quorum. Decide whether they can recover: wait for an election, and stop any instance that hangs. If they cannot, ${remedy}`;
   return { out, problems: [...problems, decision], comesFirst: true };
 }

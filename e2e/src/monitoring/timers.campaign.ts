@@ -33,6 +33,7 @@ beforeAll(async () => {
   team = cleanUp.use(await TeamFolder.withCheckout());
   lab = cleanUp.use(await Laboratory.open(await loadService('postgres'), 3, [], { imageStore }));
   await defineSmallCluster(team, lab, 'postgres');
+  await team.edit('"volume":', '"clusterSettings":{"wal_level":"logical"},"volume":');
   await team.moult('apply dev --yes');
   await team.moult('init --timers');
   for (const name of ['check', 'repair', 'backup'] as const) lines[name] = await recordUnit(name);

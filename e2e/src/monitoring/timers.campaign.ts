@@ -121,7 +121,7 @@ test(
     await ask("select pg_create_logical_replication_slot('feed', 'test_decoding'); create table filler ()");
     await ask('insert into filler default values; select pg_switch_wal();\n'.repeat(10));
     const limit = Number(await ask('show max_connections'));
-    const hold = `for _ in {1..${String(limit - 3)}}; do echo 'select pg_sleep(300)' | PGAPPNAME=idler psql -h /run/postgres & done; wait`;
+    const hold = `for _ in {1..${String(limit - 15)}}; do echo 'select pg_sleep(300)' | PGAPPNAME=idler psql -h /run/postgres & done; wait`;
     await lab.root(primary, `systemd-run --quiet --uid postgres /bin/bash -c "${hold}"`);
     const idlers = "from pg_stat_activity where application_name = 'idler'";
     await expect

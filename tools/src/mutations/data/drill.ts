@@ -69,7 +69,7 @@ export const drillInvariants: readonly DataInvariant[] = [
         file: source('application'),
         find: 'at < this.deletableBefore',
         put: 'true',
-        test: [story, 'is not hidden by a delete'],
+        test: [source('application.test'), 'only keys that a check has seen'],
       },
       {
         rule: 'an issued login must be listed',

@@ -76,8 +76,13 @@ export class Laboratory implements AsyncDisposable {
 
   /** Starts another region of the same account, which has the operator's key pair and no images. Dispose of it first. */
   async openRegion(region: string): Promise<Laboratory> {
-    const options = { strict: true, seed: this.cloud.seed, region, accountOf: this.cloud };
-    return Laboratory.#openOn(this.service, await LocalCloud.start(options), [], undefined);
+    const cloud = await LocalCloud.start({
+      strict: true,
+      seed: this.cloud.seed,
+      region,
+      accountOf: this.cloud,
+    });
+    return Laboratory.#openOn(this.service, cloud, [], undefined);
   }
 
   static async #openOn(

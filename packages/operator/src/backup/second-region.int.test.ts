@@ -28,9 +28,9 @@ import { timeId } from './upgrade-copies.js';
 let home: LocalCloud;
 let far: LocalCloud;
 beforeAll(async () => {
-  const options = { strict: true, seed: 1, host: () => Promise.resolve(createMemoryHost()) };
-  home = await LocalCloud.start({ ...options, region: 'eu-west-2' });
-  far = await LocalCloud.start({ ...options, region: 'us-east-2', accountOf: home });
+  const options = { strict: true, host: () => Promise.resolve(createMemoryHost()) };
+  home = await LocalCloud.start({ ...options, seed: 1, region: 'eu-west-2' });
+  far = await LocalCloud.start({ ...options, seed: 1, region: 'us-east-2', accountOf: home });
 });
 afterAll(async () => {
   for (const cloud of [far, home]) await cloud[Symbol.asyncDispose]();

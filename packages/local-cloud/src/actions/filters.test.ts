@@ -12,11 +12,16 @@ const needed: Readonly<Record<string, string>> = {
   DescribeLaunchTemplateVersions: 'LaunchTemplateId=lt-0123456789abcdef0',
   GetSubnetCidrReservations: 'SubnetId=subnet-00000001',
   DescribeInstanceAttribute: 'InstanceId=i-0123456789abcdef0&Attribute=userData',
+  DescribeImageAttribute: 'ImageId=ami-0123456789abcdef0&Attribute=launchPermission',
   GetConsoleOutput: 'InstanceId=i-0123456789abcdef0',
 };
 
 /** EC2 has no filters for these actions. */
-const unfiltered: ReadonlySet<string> = new Set(['DescribeInstanceAttribute', 'GetConsoleOutput']);
+const unfiltered: ReadonlySet<string> = new Set([
+  'DescribeImageAttribute',
+  'DescribeInstanceAttribute',
+  'GetConsoleOutput',
+]);
 const reading = [...ownedActions.keys()].filter((name) => /^(Describe|Get)/.test(name));
 
 const asked = (action: string, filter: string) =>

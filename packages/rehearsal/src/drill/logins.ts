@@ -82,10 +82,10 @@ export class Logins {
     return judgeLogins(listed, (await Promise.all(attempts)).flat());
   }
 
-  /** Writes with an application's newest files, but with the CA of its `earlier` ones. Null if those have none. */
+  /** Writes with an application's newest files, but with the CA of its `earlier` ones. Null if those have none, or the rotation has kept it. */
   async checkOldAuthority(application: string, earlier: ClientCredentials): Promise<Check | null> {
     const authority = earlier[authorityFile];
-    if (authority === undefined) return null;
+    if (authority === undefined || (await this.#operator.publishesAuthority(authority))) return null;
     return judgeOldAuthority(
       await this.#tryLogin({ ...this.requireFiles(application), [authorityFile]: authority }),
     );

@@ -1,3 +1,4 @@
+import { type KeyObject, X509Certificate } from 'node:crypto';
 import { parseStep } from '@moult/cli/internal';
 import { type ClusterSession, definedHints, secretsOf } from '@moult/operator/internal';
 import { ClusterError, type NextStep } from '@moult/operator/internal/api';
@@ -27,6 +28,10 @@ export async function openOperator(
       );
       return (await cluster.issueAccess(application, options.length === 0 ? scope : request)).files;
     },
+    publishesAuthority: async (certificates) => {
+      const published = listPublicKeys((await cluster.outputs()).authority ?? '');
+      return listPublicKeys(certificates).some((key) => published.some((one) => one.equals(key)));
+    },
     readSecrets: async () => {
       const { nodes, operators } = secretsOf(session);
       const stored = await Promise.all(
@@ -50,6 +55,11 @@ export async function openOperator(
       return end;
     },
   };
+}
+
+function listPublicKeys(bundle: string): readonly KeyObject[] {
+  const certificates = bundle.match(/-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----/gs) ?? [];
+  return certificates.map((pem) => new X509Certificate(pem).publicKey);
 }
 
 /** `said` is the list to which the caller adds the command's lines. */

@@ -23,6 +23,8 @@ export interface DrillOperator extends Pick<Cluster, 'listAccess' | 'listBackups
   readonly run: (step: NextStep) => Promise<CommandEnd>;
   /** Runs `access issue` with these options, and returns its files. Without options, it grants the drill's keys. */
   readonly issueAccess: (application: string, options?: readonly string[]) => Promise<ClientCredentials>;
+  /** Whether the published CAs still have a key of these CA certificates (PEM). */
+  readonly publishesAuthority: (certificates: string) => Promise<boolean>;
   /** Reads the stored secrets of the cluster, by name. */
   readonly readSecrets: () => Promise<ReadonlyMap<string, string>>;
 }

@@ -176,6 +176,11 @@ test('a rotation after which the members keep their certificates fails the drill
   expect(await playFailing()).toContain('a client with only the old CA can write');
 });
 
+test('a rotation may keep the CA, as long as it is published', async () => {
+  cluster.afterCommand('renew-certificates', () => void (cluster.signer = cluster.authority = 'old'));
+  expect(judge(await cluster.play()).kind).toBe('passed');
+});
+
 test('an application that is locked out for minutes during a repair fails the drill', async () => {
   cluster.lingerMs.set('replace', 120_000);
   cluster.afterCommand('replace', () => {

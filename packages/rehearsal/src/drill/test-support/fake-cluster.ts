@@ -61,7 +61,7 @@ export class FakeCluster {
       return undefined;
     },
     'renew-certificates': ({ args }) => {
-      if (args.includes('--applications-ready')) this.signer = 'new';
+      if (args.includes('--applications-ready')) this.signer = this.authority = 'new';
       this.secrets.set(args.includes('--passwords') ? 'password' : 'ca', 'new');
       if (args.length > 0) return undefined;
       this.authority = 'old new';
@@ -138,6 +138,7 @@ export class FakeCluster {
         nodes: nodes.map((node) => ({ node, instance: '', version: '', isHealthy: !this.faulty.has(node) })),
         next: [...this.faulty.values()][0] ?? null,
       } satisfies ClusterStatus),
+    publishesAuthority: (authority) => Promise.resolve(this.authority.includes(authority)),
     readSecrets: () => Promise.resolve(new Map(this.secrets)),
     issueAccess: (application, options) => {
       this.issuedWith.set(application, options);

@@ -76,12 +76,7 @@ export class Laboratory implements AsyncDisposable {
 
   /** Starts another region of the same account, which has the operator's key pair and no images. Dispose of it first. */
   async openRegion(region: string): Promise<Laboratory> {
-    const cloud = await LocalCloud.start({
-      strict: true,
-      seed: this.cloud.seed,
-      region,
-      accountOf: this.cloud,
-    });
+    const cloud = await LocalCloud.start({ strict: true, seed: 1, region, accountOf: this.cloud });
     return Laboratory.#openOn(this.service, cloud, [], undefined);
   }
 

@@ -199,7 +199,7 @@ export {
 } from './adopted/suspended-groups.js';
 export { giveOwnVolume, moveData } from './adopted/own-volume.js';
 export { retagCluster } from './environment/retag.js';
-export { listInstanceFindings, listVolumeFindings, type StatusFinding } from './ec2/status-checks.js';
+export { listInstanceFindings, listVolumeFindings, type Ec2Finding } from './ec2/status-checks.js';
 export { listVolumeModifications } from './ec2/volume-modifications.js';
 export {
   type VolumeUse,

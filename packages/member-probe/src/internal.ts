@@ -6,6 +6,8 @@ export {
   readSecret,
   resolveTlsRoute,
 } from './client/access.js';
+export { certificatesIn } from './certificates/pem.js';
+export { chooseDatabaseGrant, monitoringGrant, readDatabasePrefix } from './client/database-grant.js';
 export { quoteForShell, runOnNode } from './client/run-on-node.js';
 export { tryLogin } from './client/try-login.js';
 export { MemberSession } from './client/session.js';

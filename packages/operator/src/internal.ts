@@ -1,3 +1,4 @@
+export { certificatesIn } from '@moult/member-probe/internal';
 export { accessFrom, accessTo, type CloudAccess } from './account/cloud-access.js';
 export { defaultStateBucket } from './account/default-state-bucket.js';
 export { verifyBucketOwner } from './account/state-bucket.js';

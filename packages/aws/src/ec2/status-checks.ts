@@ -7,7 +7,7 @@ import {
 } from '@aws-sdk/client-ec2';
 
 /** A failed status check or an event that EC2 reports for an instance or a volume. */
-export interface StatusFinding {
+export interface Ec2Finding {
   /** The id of the instance or the volume. */
   readonly resource: string;
   /** `host`: a new instance avoids it. */
@@ -23,7 +23,7 @@ export interface StatusFinding {
 export async function listInstanceFindings(
   ec2: EC2Client,
   ids: readonly string[],
-): Promise<readonly StatusFinding[]> {
+): Promise<readonly Ec2Finding[]> {
   // Without ids, EC2 would describe every instance of the region.
   if (ids.length === 0) return [];
   const { InstanceStatuses = [] } = await ec2.send(
@@ -36,7 +36,7 @@ export async function listInstanceFindings(
 export async function listVolumeFindings(
   ec2: EC2Client,
   ids: readonly string[],
-): Promise<readonly StatusFinding[]> {
+): Promise<readonly Ec2Finding[]> {
   if (ids.length === 0) return [];
   const { VolumeStatuses = [] } = await ec2.send(new DescribeVolumeStatusCommand({ VolumeIds: [...ids] }));
   return VolumeStatuses.flatMap(judgeVolume);
@@ -46,7 +46,7 @@ function judgeInstance({
   InstanceId: resource = '',
   Events = [],
   ...status
-}: InstanceStatus): readonly StatusFinding[] {
+}: InstanceStatus): readonly Ec2Finding[] {
   const checks = [
     ['system', status.SystemStatus, 'host'],
     ['instance', status.InstanceStatus, 'host'],
@@ -58,7 +58,7 @@ function judgeInstance({
   // EC2 keeps listing an event for up to a week after it has ended, and marks that only in its description.
   const scheduled = Events.filter(
     ({ Description = '' }) => !/^\[(Completed|Canceled)\]/.test(Description),
-  ).map(({ Code = 'an event', NotBefore }): StatusFinding => ({
+  ).map(({ Code = 'an event', NotBefore }): Ec2Finding => ({
     resource,
     cause: 'host',
     says: `is scheduled for ${Code}${NotBefore === undefined ? '' : ` from ${NotBefore.toISOString()}`}`,
@@ -71,7 +71,7 @@ function judgeVolume({
   VolumeId: resource = '',
   VolumeStatus,
   Events = [],
-}: VolumeStatusItem): readonly StatusFinding[] {
+}: VolumeStatusItem): readonly Ec2Finding[] {
   const { Status = 'ok', Details = [] } = VolumeStatus ?? {};
   const details = Details.filter(({ Name }) => Name !== 'initialization-state').map(
     ({ Name = '', Status: value = '' }) => `${Name}: ${value}`,

@@ -13,12 +13,12 @@ export interface PruneVerdict {
   readonly because: string;
 }
 
-/** What a project's lock files and records say about an image: it must be kept, or a newer image has replaced it in these clusters. */
+/** An image's standing according to a project's lock files and records: it must be kept, or a newer image has replaced it in these clusters. */
 export type ImageStanding =
   | { readonly kind: 'kept'; readonly because: string }
   | { readonly kind: 'superseded'; readonly clusters: readonly string[] };
 
-/** What a project with cluster definitions knows about the images of an account and region. */
+/** The standings of the images of an account and region, according to a project with cluster definitions. */
 export interface ProjectStandings {
   /** By image id. An image that the project knows nothing about is absent. */
   readonly images: ReadonlyMap<string, ImageStanding>;

@@ -3,7 +3,12 @@ import { TLSSocket } from 'node:tls';
 import { createStoredAuthority, readAuthority } from '@moult/etcd-probe/internal';
 import { afterEach, expect, test } from 'vitest';
 import { adoptable } from '../testing/adopted-account.js';
-import { readShownCertificates, expiryLines, readCertificateExpiry } from './certificate-ends.js';
+import {
+  readShownCertificates,
+  expiryLines,
+  findUnreadCertificates,
+  readCertificateExpiry,
+} from './certificate-ends.js';
 import { connectionOf, type MemberReach } from './cluster/member-reach.js';
 
 const dayMs = 86_400_000;
@@ -76,6 +81,7 @@ test('the certificates on the API ports of an adopted cluster are checked for ex
     `Certificates expire on 2027-01-22, in 11 days: etcd-1 (port ${String(port)}). Members and clients reject expired certificates`,
   );
   expect(more).toEqual([]);
+  expect(findUnreadCertificates(nodes, shown)).toMatchObject([{ severity: 'unknown', subject: 'etcd-2' }]);
 });
 
 test('certificates are reported from 60 days before their expiry, grouped by day', () => {

@@ -3,6 +3,7 @@ import type { Duplex } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
 import { dateText } from '@moult/rolling-upgrade/internal';
 import type { AdoptionSupport, CertificatePort, ClientTls, ClusterConnection } from '@moult/service';
+import type { StatusFinding } from '../messages/status-finding.js';
 import type { MemberReach } from './cluster/member-reach.js';
 import type { MemberNode } from './cluster/record.js';
 
@@ -27,6 +28,27 @@ export function describeExpiry(
   now: number,
 ): { name: string; expires: string; daysLeft: number } {
   return { name, expires: new Date(ends).toISOString(), daysLeft: Math.floor((ends - now) / dayMs) };
+}
+
+/**
+ * The findings about members that answer on a TLS port whose certificate could not be read. A member that does not answer has a finding of
+ * its own. Pure.
+ */
+export function findUnreadCertificates(
+  answering: readonly Pick<MemberNode, 'api' | 'name'>[],
+  shown: readonly Shown[],
+): readonly StatusFinding[] {
+  return answering
+    .filter(
+      ({ name, api }) =>
+        api.scheme === 'https' && !shown.some(({ node, port }) => node === name && port === api.port),
+    )
+    .map(({ name }) => ({
+      kind: 'certificates-unreadable',
+      severity: 'unknown',
+      subject: name,
+      message: `The certificate of ${name} cannot be read.`,
+    }));
 }
 
 /** Reads the certificates that the members present. Unreachable ports are skipped. */

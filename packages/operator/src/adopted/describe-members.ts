@@ -19,7 +19,7 @@ import type { Described } from '../rollout/managed-cluster.js';
 import { listMemberFindings } from '../rollout/member-findings.js';
 import { adviseOnAdopted } from './adopted-advice.js';
 import { type AdoptedSession, observeAdopted } from './adopted-target.js';
-import { describeExpiry } from './certificate-ends.js';
+import { describeExpiry, findUnreadCertificates } from './certificate-ends.js';
 
 /** Prints the health of every member of an adopted cluster. Returns its record and the members' answers. */
 export async function describeMembers(session: AdoptedSession, progress: Progress): Promise<Described> {
@@ -49,24 +49,28 @@ export async function describeMembers(session: AdoptedSession, progress: Progres
   ])
     account.say(line);
   account.say(formatNodeHints(account.hints));
+  const shown = (await session.opened.certificates?.()) ?? [];
   const described: object = {
     cluster,
     members,
     ...(data && { data }),
     ...agents,
     ...dataRepairs,
-    certificates: await listCertificates(session, seen.at),
+    certificates: shown.map(({ node, port, ends }) =>
+      describeExpiry(`${node}:${String(port)}`, ends, seen.at),
+    ),
   };
   return {
     ...described,
-    findings: listMemberFindings(seen),
+    findings: [...listMemberFindings(seen), ...findUnreadCertificates(listAnswering(cluster, seen), shown)],
     ...adviseOnAdopted(account.hints, progress, seen),
   };
 }
 
-async function listCertificates({ opened }: AdoptedSession, now: number): Promise<readonly object[]> {
-  const shown = (await opened.certificates?.()) ?? [];
-  return shown.map(({ node, port, ends }) => describeExpiry(`${node}:${String(port)}`, ends, now));
+function listAnswering({ nodes }: AdoptedSession['cluster'], { service }: Observation): typeof nodes {
+  return nodes.filter(({ name }) =>
+    service.members.some(({ node, answer }) => node === name && answer.kind === 'answered'),
+  );
 }
 
 function describeFailure(

@@ -3,7 +3,7 @@ import type { NextStep } from '@moult/service/internal';
 import { type CommandHints, reasonPlaceholder } from '../messages/command-hints.js';
 import { explainRunEnd } from '../messages/describe-run-end.js';
 import type { RoleNames } from '../messages/role-names.js';
-import { type ObservedRun, runUnderWay } from '../state/current-run.js';
+import { hasNoLiveHolder, type ObservedRun, runUnderWay } from '../state/current-run.js';
 import { describeOperation, nameRun } from '../state/describe-operation.js';
 import { chooseStep, formatStep } from '../state/next-step.js';
 import type { Operation } from '../state/operation.js';
@@ -60,7 +60,7 @@ export async function printClusterStatus<Details extends Described>(
   report(adviseRepair(situation, context, repair, progress));
   const isIdle =
     !isOngoing(situation) && repair?.out.length === 0 && outcomes.every((one) => one.next === undefined);
-  const listed = listUnfinished(unfinished, scope);
+  const listed = await listUnfinished(unfinished, scope);
   report(adviseUnfinished(listed, isIdle));
   const finalization = await reportFinalization(cluster, repair);
   report(adviseLoginsDuringRun(situation, outcomes, details.rejectedLogins));
@@ -109,17 +109,26 @@ interface UnfinishedStatus {
   readonly message: string;
   /** The command that continues it, or that must precede that. */
   readonly next: NextStep;
+  /** Set for a change of cluster settings that has halted, or whose process has exited. For a run, `situation` says so. */
+  readonly isStopped?: true;
 }
 
 function listUnfinished(
   all: readonly Operation[],
-  { request, hints }: OperationScope,
-): readonly UnfinishedStatus[] {
-  return all.map((operation) => ({
+  scope: OperationScope,
+): Promise<readonly UnfinishedStatus[]> {
+  const describe = async (operation: Operation): Promise<UnfinishedStatus> => ({
     kind: operation.kind,
     message: describeOperation(operation),
-    next: formatStep(chooseStep(operation, request, all), hints),
-  }));
+    next: formatStep(chooseStep(operation, scope.request, all), scope.hints),
+    ...((await isStoppedSettingsChange(operation, scope)) && { isStopped: true }),
+  });
+  return Promise.all(all.map(describe));
+}
+
+async function isStoppedSettingsChange(operation: Operation, { records }: OperationScope): Promise<boolean> {
+  if (operation.kind !== 'settings' || operation.change.phase === 'paused') return false;
+  return operation.change.phase === 'halted' || hasNoLiveHolder(records);
 }
 
 /** Lists the unfinished operations. The first one becomes the next command if no run or member needs one. A finalization has its own advice, and a cleanup can wait for the next apply. */

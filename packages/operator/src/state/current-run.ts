@@ -95,6 +95,11 @@ export function runToResume({ pointer, progress }: Pick<ObservedRun, 'pointer' |
 export async function isRunnerGone(records: RunRecords, last: ObservedRun): Promise<boolean> {
   const { kind } = last.progress.phase;
   if (runUnderWay(last) === null || (kind !== 'running' && kind !== 'aborting')) return false;
+  return hasNoLiveHolder(records);
+}
+
+/** Whether the cluster's lease is free, or its holder has exited on this host. */
+export async function hasNoLiveHolder(records: RunRecords): Promise<boolean> {
   const holder = await openLease(records, Date.now).holder();
   return holder === null || hasDiedHere(holder, processHost(), processLives);
 }

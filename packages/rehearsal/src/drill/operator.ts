@@ -1,6 +1,6 @@
 import { type KeyObject, X509Certificate } from 'node:crypto';
 import { parseStep } from '@moult/cli/internal';
-import { type ClusterSession, definedHints, secretsOf } from '@moult/operator/internal';
+import { certificatesIn, type ClusterSession, definedHints, secretsOf } from '@moult/operator/internal';
 import { ClusterError, type NextStep } from '@moult/operator/internal/api';
 import { type ClusterCaller, createClusterCommands, execute } from '@moult/operator/internal/cluster';
 import { createDerivedCaller, type DerivedDefinition } from '../scenario/derived-cluster.js';
@@ -58,8 +58,7 @@ export async function openOperator(
 }
 
 function listPublicKeys(bundle: string): readonly KeyObject[] {
-  const certificates = bundle.match(/-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----/gs) ?? [];
-  return certificates.map((pem) => new X509Certificate(pem).publicKey);
+  return certificatesIn(bundle).map((pem) => new X509Certificate(pem).publicKey);
 }
 
 /** `said` is the list to which the caller adds the command's lines. */

@@ -106,7 +106,9 @@ test('a change that has stored nothing allows a switchover', async () => {
   const operator = createOperator(closed);
   await operator.run('apply');
   expect((await operator.run('switchover')).exitCode).toBe(0);
-  expect((await operator.run('status')).status?.unfinished).toMatchObject([{ kind: 'settings' }]);
+  const { unfinished } = (await operator.run('status')).status ?? {};
+  expect(unfinished).toMatchObject([{ kind: 'settings' }]);
+  expect(unfinished?.[0]).not.toHaveProperty('isStopped');
 });
 
 test('a switchover is refused under the lease if the change has stored its values during the prompt', async () => {
@@ -259,6 +261,7 @@ test('a failed restart halts the change, and no advice repeats it', async () => 
   expect(await operator.run('status')).toMatchObject({
     next: 'abort',
     said: expect.stringContaining('halted: kv-1 did not restart') as string,
+    status: { unfinished: [{ isStopped: true }] },
   });
   operator.onStep = () => undefined;
   operator.edit({ clusterSettings: { limit: 3 } });

@@ -25,7 +25,7 @@ export interface ProjectCluster {
   readonly doubts: readonly string[];
 }
 
-/** What a project's files, its state buckets and EC2 say about images. */
+/** The facts about images from a project's files, its state buckets and EC2. */
 export interface ProjectFacts {
   readonly clusters: readonly ProjectCluster[];
   readonly needs: readonly ImageNeed[];

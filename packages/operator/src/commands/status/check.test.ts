@@ -148,6 +148,7 @@ test.each<[JudgedStatus, string]>([
   [archiving('unknown'), 'unknown'],
   [archiving('base-backup-missing'), 'warning'],
   [{ unfinished: [{ kind: 'restore', message: '' }] }, 'critical'],
+  [{ unfinished: [{ kind: 'settings', message: '', isStopped: true }] }, 'critical'],
   [{ unfinished: [{ kind: 'rotation', message: '' }] }, 'warning'],
 ])('the verdict on %j is %s', (status, verdict) => {
   expect(judgeStatus(created, status).verdict).toBe(verdict);

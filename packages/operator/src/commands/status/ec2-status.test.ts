@@ -82,6 +82,15 @@ test('a denied call is a warning, and a cluster without instances needs no call'
   expect(await read(denied, [])).toEqual([]);
 });
 
+test.each([
+  ['UnauthorizedOperation', []],
+  ['InternalError', [{ kind: 'ec2-status-unreadable', severity: 'unknown' }]],
+])('after the error %s, the findings are %j', async (name, findings) => {
+  const DescribeInstanceStatusCommand = Object.assign(new Error('failed'), { name });
+  const { ec2 } = awsClients({ DescribeInstanceStatusCommand, DescribeVolumeStatusCommand: {} });
+  expect(await readEc2Status(ec2, nodes)).toMatchObject({ findings });
+});
+
 test('status reports a failed check of an instance', async () => {
   const operator = new SimulatedOperator();
   operator.account.impairedInstances.push('i-002');

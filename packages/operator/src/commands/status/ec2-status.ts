@@ -1,9 +1,5 @@
 import type { EC2Client } from '@aws-sdk/client-ec2';
-import {
-  listInstanceFindings,
-  listVolumeFindings,
-  type StatusFinding as Ec2Finding,
-} from '@moult/aws/internal';
+import { listInstanceFindings, listVolumeFindings, type Ec2Finding } from '@moult/aws/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import type { CommandHints } from '../../messages/command-hints.js';
 import type { StatusFinding } from '../results.js';
@@ -16,8 +12,8 @@ interface PlacedNode {
 }
 
 /**
- * Reads EC2's failed status checks and scheduled events for the nodes' instances and data volumes. Never rejects, and a
- * failed call is no finding, because an older policy does not allow these calls. Omit `hints` if Moult cannot replace the instances.
+ * Reads EC2's failed status checks and scheduled events for the nodes' instances and data volumes. Never rejects. A denied call is
+ * no finding, because an older policy does not allow these calls. Omit `hints` if Moult cannot replace the instances.
  */
 export async function readEc2Status(
   ec2: EC2Client,
@@ -25,10 +21,14 @@ export async function readEc2Status(
   hints?: CommandHints,
 ): Promise<{ readonly warnings: readonly string[]; readonly findings: readonly StatusFinding[] }> {
   const failures: string[] = [];
+  const unread: StatusFinding[] = [];
   const read = async (kind: 'instance' | 'volume', list: typeof listInstanceFindings) => {
     const ids = nodes.map((node) => node[kind]);
     const reports = await list(ec2, ids).catch((error: unknown) => {
-      failures.push(`cannot read EC2's status of the ${kind}s: ${errorMessage(error)}`);
+      const message = `cannot read EC2's status of the ${kind}s: ${errorMessage(error)}`;
+      failures.push(message);
+      if (!(error instanceof Error && error.name === 'UnauthorizedOperation'))
+        unread.push({ kind: 'ec2-status-unreadable', severity: 'unknown', subject: kind, message });
       return [];
     });
     return nodes.flatMap((node) =>
@@ -38,7 +38,10 @@ export async function readEc2Status(
   const findings = (
     await Promise.all([read('instance', listInstanceFindings), read('volume', listVolumeFindings)])
   ).flat();
-  return { findings, warnings: [...findings.map(({ message }) => message), ...failures.toSorted()] };
+  return {
+    findings: [...findings, ...unread],
+    warnings: [...findings.map(({ message }) => message), ...failures.toSorted()],
+  };
 }
 
 function toFinding(

@@ -6,7 +6,11 @@ import type { ClusterStatus, StatusFinding } from '../results.js';
 export interface JudgedStatus extends Pick<ClusterStatus, 'archive' | 'backup' | 'certificates' | 'copies'> {
   /** The findings about the nodes. */
   readonly findings?: readonly StatusFinding[];
-  readonly unfinished?: readonly { readonly kind: string; readonly message: string }[];
+  readonly unfinished?: readonly {
+    readonly kind: string;
+    readonly message: string;
+    readonly isStopped?: true;
+  }[];
   readonly rejectedLogins?: readonly { readonly user: string; readonly message: string }[];
   readonly differences?: Pick<Differences, 'problems'> | undefined;
 }
@@ -76,9 +80,9 @@ function excuseCurrentNode(
 /** The operations without a run, and the nodes that an earlier run has left different. */
 function judgeLeftovers({ unfinished = [], differences }: JudgedStatus): readonly StatusFinding[] {
   return [
-    ...unfinished.map(({ kind, message }): StatusFinding => ({
+    ...unfinished.map(({ kind, message, isStopped = false }): StatusFinding => ({
       kind: 'operation-unfinished',
-      severity: kind === 'restore' || kind === 'expired-certificates' ? 'critical' : 'warning',
+      severity: isStopped || kind === 'restore' || kind === 'expired-certificates' ? 'critical' : 'warning',
       subject: kind,
       message,
     })),

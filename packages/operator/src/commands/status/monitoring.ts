@@ -1,4 +1,5 @@
 import { X509Certificate } from 'node:crypto';
+import { certificatesIn } from '@moult/member-probe/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { describeExpiry } from '../../adopted/certificate-ends.js';
 import { type CopyStatus, readCopyStatus } from '../../backup/copy-status.js';
@@ -149,7 +150,7 @@ async function readCertificates(session: AccountSession): Promise<Monitoring['ce
     (name) => provisioning?.certificates?.isCertificate(name) ?? true,
   );
   const stored = [...(await nodes.read(names))].flatMap(([name, text]) =>
-    (text.match(/-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----/gs) ?? []).map((pem) => ({
+    certificatesIn(text).map((pem) => ({
       name,
       ends: new X509Certificate(pem).validTo,
     })),

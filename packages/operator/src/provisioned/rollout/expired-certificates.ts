@@ -1,4 +1,5 @@
 import { X509Certificate } from 'node:crypto';
+import { certificatesIn } from '@moult/member-probe/internal';
 import { dateText } from '@moult/rolling-upgrade/internal';
 import type { RepairAdvice } from '../../rollout/managed-cluster.js';
 import { recordsOf, secretsOf, type AccountSession } from '../session/cluster-session.js';
@@ -16,8 +17,8 @@ export async function readExpiry(session: AccountSession): Promise<number | null
 
 /** A bundle of CAs is usable as long as any of them is valid. */
 function latestExpiry(pem: string): number {
-  const found = pem.match(/-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----/gs);
-  return found === null
+  const found = certificatesIn(pem);
+  return found.length === 0
     ? Infinity
     : Math.max(...found.map((one) => Date.parse(new X509Certificate(one).validTo)));
 }

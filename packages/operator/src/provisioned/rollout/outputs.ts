@@ -1,5 +1,6 @@
 import type { ClusterSecrets } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
+import { certificatesIn } from '@moult/member-probe/internal';
 import type { ClientSupport, ServiceDefinition } from '@moult/service';
 
 /** A cluster's outputs for applications and other stacks. Contains no secret. */
@@ -65,8 +66,8 @@ export function isPortOpen(
 
 /** Strips private keys, because any principal that can read the account's parameters can read the outputs. */
 function extractCertificates(pem: string): string | null {
-  const found = pem.match(/-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----/gs);
-  return found === null ? null : found.join('\n');
+  const found = certificatesIn(pem);
+  return found.length === 0 ? null : found.join('').trimEnd();
 }
 
 /** The outputs as SSM parameters. Lists are comma-separated. Pure. */

@@ -32,6 +32,8 @@ export interface ClusterDescription {
     readonly subnetId: string;
     readonly volumeId: string;
     readonly serviceAddress: string;
+    /** Further DNS names of the node's certificate. */
+    readonly certificateNames?: readonly string[];
   }[];
 }
 
@@ -59,6 +61,7 @@ export const clusterDescriptionSchema: z.ZodType<ClusterDescription> = z.object(
       subnetId: z.string().startsWith('subnet-'),
       volumeId: z.string().startsWith('vol-'),
       serviceAddress: z.ipv4(),
+      certificateNames: z.array(z.string()).exactOptional(),
     }),
   ),
 });

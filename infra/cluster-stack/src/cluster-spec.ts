@@ -154,6 +154,7 @@ const fields = z.strictObject({
   volumeIops: z.int().positive().exactOptional(),
   volumeThroughput: z.int().positive().exactOptional(),
   archiveAccess: z.literal(true).exactOptional(),
+  certificateNames: z.array(z.string().min(1)).exactOptional(),
   rolePolicies: z.array(boundarySchema).exactOptional(),
   monitoringPorts: z
     .array(

@@ -82,6 +82,7 @@ export class ClusterStack extends TerraformStack {
         subnetId: subnetIds[zone] ?? '',
         volumeId: volumes.ids[node] ?? '',
         serviceAddress,
+        ...(spec.certificateNames && { certificateNames: spec.certificateNames }),
       })),
     };
     addTags(this, spec.tags);

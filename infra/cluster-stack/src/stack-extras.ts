@@ -10,6 +10,8 @@ export interface StackExtras {
   readonly volumeThroughput?: number;
   /** Lets the instances use the cluster's folder `archive` in the state bucket. */
   readonly archiveAccess?: true;
+  /** Further DNS names for the nodes' certificates. They create no resource, and are recorded in the stack's output. */
+  readonly certificateNames?: readonly string[];
   /** ARNs of managed policies to attach to the instance role. */
   readonly rolePolicies?: readonly string[];
   /** Further ports on the members, and the security groups, prefix lists or CIDR blocks that may connect to each. */

@@ -83,3 +83,16 @@ tests:
         exp_alerts:
           - exp_labels: { urgency: page }
             exp_annotations: { summary: No check is reported for any cluster }
+  - name: a member alerts if it stays down, and not if it is replaced
+    interval: 1m
+    input_series:
+      - { series: 'up{job="moult-etcd",environment="prod",cluster="kv",node="kv-1"}', values: 0x2 1x10 }
+      - { series: 'up{job="moult-etcd",environment="prod",cluster="kv",node="kv-2"}', values: 0x12 }
+      - { series: 'up{job="other"}', values: 0x12 }
+    alert_rule_test:
+      - { alertname: MoultMemberDown, eval_time: 2m }
+      - alertname: MoultMemberDown
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: { job: moult-etcd, environment: prod, cluster: kv, node: kv-2, urgency: page }
+            exp_annotations: { summary: 'prod/kv: kv-2 serves no metrics' }

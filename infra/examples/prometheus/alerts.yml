@@ -1,4 +1,4 @@
-# Alert rules for the file of `moult status ENV --metrics FILE`, written every five minutes.
+# Alert rules for the file of `moult status ENV --metrics FILE`, written every five minutes, and for the jobs of prometheus.yml.
 groups:
   - name: moult
     rules:
@@ -37,3 +37,10 @@ groups:
         labels: { urgency: page }
         annotations:
           summary: 'No check is reported for {{ or $labels.cluster "any cluster" }}'
+      # An upgrade stops each member for a shorter time.
+      - alert: MoultMemberDown
+        expr: up{job=~"moult-.+"} == 0
+        for: 5m
+        labels: { urgency: page }
+        annotations:
+          summary: '{{ $labels.environment }}/{{ $labels.cluster }}: {{ $labels.node }} serves no metrics'

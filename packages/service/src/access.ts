@@ -33,6 +33,8 @@ export interface AccessWanted {
   readonly daysSaid?: true;
   /** The application's own rules, in the service's language, instead of a prefix. Only a service with `takesPolicy` gets them. */
   readonly policy?: string;
+  /** Asks for a login that can read metrics, and no data. Only a service with `takesMonitoring` gets it. */
+  readonly monitoring?: true;
   /** The record of the application's grant, if a restore has removed that along with its login. */
   readonly lostGrant?: string;
 }
@@ -123,6 +125,8 @@ export interface ApplicationAccess {
   issue(context: AccessContext, wanted: AccessWanted): Promise<AccessIssued | AccessRefused>;
   /** Set if `issue` accepts an application's own rules. */
   readonly takesPolicy?: true;
+  /** Set if the service's metrics need a login, which `issue` can create. */
+  readonly takesMonitoring?: true;
   /** Lists the applications that have access, without querying a member. */
   list(operators: SecretStore): Promise<readonly AccessGrant[]>;
   /** Set if no grant expires, so that `status` can report certificates without permission for the operator-only secrets. */

@@ -7,6 +7,8 @@ export interface ClusterLayout {
     readonly zone: string;
     /** The IP address that stays with the node when its instance is replaced. */
     readonly serviceAddress: string;
+    /** Further DNS names that the node's certificate must have, such as that of a load balancer. */
+    readonly certificateNames?: readonly string[];
   }[];
   /** The security group of the cluster's clients; absent if the cluster was never opened to clients. */
   readonly clients?: { readonly securityGroupId: string };

@@ -52,7 +52,7 @@ export interface Rotation {
   readonly afterwards?: string;
 }
 
-/** Replaces expired certificates. A rotation cannot, because it needs members that accept each other. */
+/** Replaces certificates without a rotation, which needs members that accept each other and so cannot replace expired ones. */
 export interface CertificateSupport {
   /** Whether the node secret with this name holds certificates that members may be using. */
   isCertificate(name: string): boolean;
@@ -60,6 +60,14 @@ export interface CertificateSupport {
   reissue(secrets: SecretStore, context: RotationContext): Promise<void>;
   /** The systemd units that load the stored certificates when they start. */
   readonly units: readonly string[];
+  /**
+   * Issues certificates from the current CA for the nodes whose stored ones do not have exactly their `certificateNames`. Returns them by
+   * secret name, and stores nothing. Omit if the service does not support `network.certificateNames`.
+   */
+  issueForNames?(
+    stores: { readonly nodes: SecretStore; readonly operators: SecretStore | undefined },
+    nodes: ClusterLayout['nodes'],
+  ): Promise<ReadonlyMap<string, string>>;
 }
 
 /** A password rotation that has begun. */

@@ -34,7 +34,14 @@ test('if RPC requires TLS, only the gossip key needs rotating', async () => {
   expect(await accessToConsul.end(place, 'orders')).toMatchObject({ steps: key });
 });
 
-/** Issues access for a new application. */
+test('monitoring gets a token, and nothing with which it could join the cluster', async () => {
+  const { place } = await cluster('require', true);
+  const first = await issue(place, { monitoring: true });
+  for (const { files, grant } of [first, await issue(place)]) {
+    expect(Object.keys(files)).toEqual(['ca.pem', 'token']);
+    expect(grant.may).toBe('read the metrics and settings of agents');
+  }
+});
 
 test('if servers issue agent certificates, an application gets only a token', async () => {
   const { place } = await cluster('require', true);

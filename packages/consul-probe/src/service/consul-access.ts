@@ -18,6 +18,7 @@ export const accessToConsul: ApplicationAccess = {
   isAsked: (place) => requiresToken(placeOf(place)),
   issue: issueAccess,
   takesPolicy: true,
+  takesMonitoring: true,
   list: async (operators) => (await consulAccess.list(operators)).map(describeGrant),
   membersEnd: async (operators) => {
     if (!(await operators.list()).includes(own.authority)) return null;

@@ -37,3 +37,8 @@ test('a policy is refused without ACLs, past its limit, and for agents that shar
   expect(decide({ policy: '"'.repeat(1_750) })).toContain('longer than 3500 bytes');
   expect(decide({ policy }, [older])).toContain('could cut them off');
 });
+
+test("--monitoring does not replace an application's rules", () => {
+  expect(decide({ monitoring: true })).toMatchObject({ policy: 'agent_prefix "" { policy = "read" }' });
+  expect(decide({ monitoring: true }, [custom])).toContain('under a new name');
+});

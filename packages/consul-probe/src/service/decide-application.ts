@@ -22,6 +22,9 @@ interface Facts {
 
 const dayMs = 86_400_000;
 
+/** The policy of `--monitoring`. `/v1/agent/metrics` needs this permission. */
+export const monitoringPolicy = 'agent_prefix "" { policy = "read" }';
+
 /** The most bytes of a policy as a JSON string. With the rest of its record, it must fit into an SSM parameter of 4 KiB. */
 const maxPolicyBytes = 3_500;
 
@@ -29,7 +32,8 @@ const maxPolicyBytes = 3_500;
  * Builds an application's record, or says why it gets no access. A known application keeps the shape of its tokens, and its rules unless
  * others are given. If servers issue agent certificates, it needs only tokens, which do not expire. Pure.
  */
-export function decideApplication(wanted: AccessWanted, facts: Facts): ConsulApplication | string {
+export function decideApplication(given: AccessWanted, facts: Facts): ConsulApplication | string {
+  const wanted = given.monitoring === true ? { ...given, policy: monitoringPolicy } : given;
   const { name, days, daysSaid, lostGrant } = wanted;
   const { server, all, now } = facts;
   const known =
@@ -74,7 +78,7 @@ function findNameConflict(wanted: string, { nodes, all }: Facts): string | null 
 }
 
 function findPolicyObstacle(
-  { name, policy }: AccessWanted,
+  { name, policy, monitoring }: AccessWanted,
   known: ConsulApplication | undefined,
   { hasAcls }: ObservedServer,
 ): string | null {
@@ -82,6 +86,8 @@ function findPolicyObstacle(
   if (!hasAcls) return 'This cluster has no ACLs, so it cannot enforce a policy.';
   if (Buffer.byteLength(JSON.stringify(policy)) > maxPolicyBytes)
     return `The policy is longer than ${String(maxPolicyBytes)} bytes, counting quotes and line breaks twice. Remove its comments.`;
+  if (monitoring === true && known !== undefined && known.policy !== monitoringPolicy)
+    return `${name} has other permissions, which all its tokens would lose. Issue the monitoring token under a new name.`;
   // Safety rule: new rules apply to all tokens of the application at once, and might not let its running agents register.
   return hasAgentToken(known)
     ? null

@@ -7,7 +7,7 @@ import { connectToConsul } from '../access/consul-api.js';
 import type { IssuingAuthority } from '../access/replace-authority.js';
 import { ConsulRefused } from '../client/refused.js';
 import { placeOf } from './access-place.js';
-import { decideApplication, type ObservedServer } from './decide-application.js';
+import { decideApplication, monitoringPolicy, type ObservedServer } from './decide-application.js';
 import { gossipKeyName } from './gossip-key.js';
 import { readRotationKeyring } from './gossip-renewal.js';
 import { constrainMeshCa, openAuthority } from './mesh-ca.js';
@@ -129,7 +129,9 @@ async function buildFiles(
   given: Given,
 ): Promise<AccessIssued> {
   const { pair, issuing, keyring, tokens } = given;
-  const cautions = listCautions(application, keyring !== null);
+  // Safety rule: monitoring gets neither the gossip key nor an agent's token, with which it could join the cluster.
+  const runsAgents = application.policy !== monitoringPolicy;
+  const cautions = listCautions(application, runsAgents && keyring !== null);
   return {
     kind: 'issued',
     grant: describeGrant(application),
@@ -139,8 +141,7 @@ async function buildFiles(
       'ca.pem': issuing.trusted,
       ...(tokens !== null && { token: tokens.application.secret }),
       ...splitPair(pair),
-      'agent.json': await buildAgentFile(context, application.name, given),
-      ...(keyring !== null && { [keyringFile.name]: `${JSON.stringify(keyring)}\n` }),
+      ...(runsAgents && (await buildAgentFiles(context, application.name, given))),
     },
     addresses: context.description.nodes.map(
       ({ serviceAddress }) => `https://${serviceAddress}:${String(httpsPort)}`,
@@ -149,11 +150,11 @@ async function buildFiles(
   };
 }
 
-async function buildAgentFile(
+async function buildAgentFiles(
   { description, secrets }: AccessContext,
   name: string,
   { pair, keyring, tokens, tls, version }: Given,
-): Promise<string> {
+): Promise<Readonly<Record<string, string>>> {
   const agent = consulAccess.agentConfiguration({
     tls,
     version,
@@ -164,7 +165,10 @@ async function buildAgentFile(
     servers: description.nodes.map(({ serviceAddress }) => serviceAddress),
     gossipKey: keyring?.[0] ?? (await secrets.read([gossipKeyName])).get(gossipKeyName) ?? '',
   });
-  return `${JSON.stringify(agent, null, 2)}\n`;
+  return {
+    'agent.json': `${JSON.stringify(agent, null, 2)}\n`,
+    ...(keyring !== null && { [keyringFile.name]: `${JSON.stringify(keyring)}\n` }),
+  };
 }
 
 function splitPair(pair: string | null): Readonly<Record<string, string>> {
@@ -184,6 +188,7 @@ function listCautions({ name, policy = '' }: ConsulApplication, isRotating: bool
 
 /** Describes what an application may do. Pure. */
 export function describeGrant({ name, prefix, policy, ends }: ConsulApplication): AccessGrant {
+  if (policy === monitoringPolicy) return { name, may: 'read the metrics and settings of agents', ends };
   const may =
     policy === undefined
       ? `read and write keys that begin with ${prefix}, and run agents, services and locks whose names begin with ${name}`

@@ -1,6 +1,7 @@
 import { isIPv4 } from 'node:net';
 import {
   type Authority,
+  type CertifiedNode,
   createAuthority,
   issueNodeCertificate,
   type KeyStores,
@@ -9,10 +10,7 @@ import {
 } from '@moult/member-probe/internal/certificates';
 
 /** A node's name and address, which its certificates must contain. */
-export interface NamedNode {
-  readonly name: string;
-  readonly serviceAddress: string;
-}
+export type NamedNode = CertifiedNode;
 
 /** Names of the secrets below the cluster's path. See `images/etcd` for their use. */
 export const etcdSecretNames = {

@@ -1,4 +1,4 @@
-import { writeAllStages } from '@moult/member-probe/internal/certificates';
+import { issueForNames, writeAllStages } from '@moult/member-probe/internal/certificates';
 import type { CertificateSupport, Rotation } from '@moult/service';
 
 /** Replaces expired certificates by writing all stages of their rotation at once. `units` are those that use them. */
@@ -8,5 +8,6 @@ export function createCertificateSupport(rotation: Rotation, units: readonly str
     isCertificate: (name) => /^((renewal-old-)?operator$|client-ca$|peer-|server-)/.test(name),
     reissue: (secrets, context) => writeAllStages(rotation, secrets, context),
     units,
+    issueForNames,
   };
 }

@@ -7,6 +7,7 @@ export {
   type Subject,
   type Validity,
 } from './authority.js';
+export { issueForNames } from './certificate-names.js';
 export { excludesDomain } from './excluded-domain.js';
 export { certificatesIn, keptAuthoritiesIn, together } from './pem.js';
 export {
@@ -27,6 +28,7 @@ export {
 } from './server-certificates.js';
 export { type RenewableSecrets, writeStage } from './write-stage.js';
 export {
+  type CertifiedNode,
   createAuthority,
   findIssuer,
   issueNodeCertificate,

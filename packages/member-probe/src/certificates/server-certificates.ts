@@ -1,6 +1,7 @@
 import { randomBytes, X509Certificate } from 'node:crypto';
 import type { ApplicationAccess, CertificateSupport, ClusterLayout, Rotation } from '@moult/service';
 import type { Validity } from './authority.js';
+import { issueForNames } from './certificate-names.js';
 import { together } from './pem.js';
 import { type Bundles, type SecretSet, stageNamed } from './renewal-stages.js';
 import { createAuthorityRotation, writeAllStages } from './rotation.js';
@@ -61,6 +62,7 @@ export function createExpirySupport(rotation: Rotation, unit: string): Certifica
     isCertificate: (name) => /^((renewal-old-)?ca$|server-)/.test(name),
     reissue: (secrets, context) => writeAllStages(rotation, secrets, context),
     units: [unit],
+    issueForNames,
   };
 }
 

@@ -1,4 +1,5 @@
 import { X509Certificate } from 'node:crypto';
+import type { ClusterLayout } from '@moult/service';
 import {
   type Authority,
   createEphemeralAuthority,
@@ -67,13 +68,21 @@ export async function findIssuer(
   return { issue: (subject) => authority.issue(subject, validity) };
 }
 
+/** A node's names and address, which its certificates must contain. */
+export type CertifiedNode = Omit<ClusterLayout['nodes'][number], 'zone'>;
+
+/** The DNS names of a node's certificate. Pure. */
+export function listDnsNames({ name, certificateNames = [] }: CertifiedNode): readonly string[] {
+  return [...new Set([name, 'localhost', ...certificateNames])];
+}
+
 /** Issues a node's key and certificate. It is also valid for loopback, where tunnels end, and as a client's, because members dial each other. */
 export function issueNodeCertificate(
   issuer: Pick<Authority, 'issue'>,
-  { name, serviceAddress }: { readonly name: string; readonly serviceAddress: string },
+  node: CertifiedNode,
   validity?: Validity,
 ): Promise<string> {
-  const names = { name, dns: [name, 'localhost'], ips: [serviceAddress, '127.0.0.1'] };
+  const names = { name: node.name, dns: listDnsNames(node), ips: [node.serviceAddress, '127.0.0.1'] };
   return issuer.issue({ ...names, uses: ['server', 'client'] }, validity);
 }
 

@@ -23,6 +23,11 @@ export interface RenewedSet {
 /** The name prefixes under which copies of the old and the new secrets are stored until a rotation ends. Instances do not read them. */
 const copies = { before: 'renewal-old-', after: 'renewal-new-' } as const;
 
+/** The name of a secret, and those of its copies during a rotation. Pure. */
+export function nameWithCopies(name: string): readonly string[] {
+  return [name, ...Object.values(copies).map((prefix) => prefix + name)];
+}
+
 /**
  * Writes the secrets of a rotation stage; every node must have loaded the previous stage. After a kill, call it again with the same `from`
  * and `to`, even for a rollback, because nodes may have loaded a partial write. Returns whether nodes have new secrets to load.

@@ -1,5 +1,10 @@
 import { randomBytes } from 'node:crypto';
-import { readSecret } from '@moult/member-probe/internal';
+import {
+  chooseDatabaseGrant,
+  monitoringGrant,
+  readDatabasePrefix,
+  readSecret,
+} from '@moult/member-probe/internal';
 import { readAuthorityEnd } from '@moult/member-probe/internal/certificates';
 import type {
   AccessGrant,
@@ -16,12 +21,12 @@ import { acknowledged, type Login, majority } from '../client/member.js';
 import { connectToPrimary } from '../client/primary.js';
 import { newPassword } from './secrets.js';
 
-/** An operator-only secret `database-NAME` holds the name of that application's database. */
+/** An operator-only secret `database-NAME` holds the name of that application's database, or {@link monitoringGrant}. */
 export const grantPrefix = 'database-';
 
 const reservedDatabases: readonly string[] = ['admin', 'config', 'local', keyStore.database];
 
-/** Creates a new user for an application, which may read and write one database. */
+/** Creates a new user for an application, which may read and write one database, or only read metrics. */
 async function createApplicationUser(
   connection: ClusterConnection,
   { name, database }: { readonly name: string; readonly database: string },
@@ -30,7 +35,11 @@ async function createApplicationUser(
   const send = {
     createUser: login.username,
     pwd: login.password,
-    roles: [{ role: 'readWrite', db: database }],
+    roles: [
+      database === monitoringGrant
+        ? { role: 'clusterMonitor', db: 'admin' }
+        : { role: 'readWrite', db: database },
+    ],
     mechanisms: ['SCRAM-SHA-256'],
     customData: { moultApplication: name },
     writeConcern: majority,
@@ -45,7 +54,7 @@ const usersReply = z.object({
 
 const logins: ApplicationLogins = {
   grantPrefix,
-  readPrefix: (database) => database,
+  readPrefix: readDatabasePrefix,
   list: async ({ reach }) => {
     const send = { usersInfo: 1, filter: { 'customData.moultApplication': { $type: 'string' } } };
     const { users } = await (await connectToPrimary(reach, 'admin')).run({ send, reply: usersReply });
@@ -65,20 +74,18 @@ export const access: ApplicationAccess = {
   isAsked: () => Promise.resolve(true),
   enable: () => Promise.resolve({ kind: 'unchanged' }),
   membersEnd: readAuthorityEnd,
+  takesMonitoring: true,
   logins,
   list: async (operators) =>
     [...(await listApplicationDatabases(operators))].map(([name, one]) => grantOf(name, one)),
-  issue: async ({ reach, operators, description }, { name, prefix, daysSaid }) => {
-    const granted = (await listApplicationDatabases(operators)).get(name);
-    const database = prefix ?? granted ?? name;
+  issue: async ({ reach, operators, description }, wanted) => {
+    const { name, daysSaid } = wanted;
     if (daysSaid === true) return refused('--days: a MongoDB password does not expire.');
-    if (!/^[\w-]{1,63}$/.test(database) || reservedDatabases.includes(database.toLowerCase()))
+    const database = chooseDatabaseGrant(wanted, (await listApplicationDatabases(operators)).get(name));
+    if (typeof database !== 'string') return database;
+    const isMonitoring = database === monitoringGrant;
+    if (!isMonitoring && !isUsable(database))
       return refused(`An application cannot use the database "${database}": name another one with --prefix.`);
-    if (granted !== undefined && granted !== database)
-      return refused(`${name} uses the database ${granted}: revoke that access first.`, {
-        command: 'access',
-        args: `end ${name}`,
-      });
     // Record the grant before creating the user, so that an interruption cannot leave a user that `access list` does not show.
     await operators.replace(grantPrefix + name, database);
     const { username, password } = await createApplicationUser(reach, { name, database });
@@ -86,7 +93,7 @@ export const access: ApplicationAccess = {
     const options = `replicaSet=${description.cluster}&authSource=admin&tls=true`;
     const files = {
       'ca.pem': await readSecret(reach, secretNames.ca),
-      uri: `mongodb://${username}:${password}@${addresses.join(',')}/${database}?${options}`,
+      uri: `mongodb://${username}:${password}@${addresses.join(',')}/${isMonitoring ? '' : database}?${options}`,
     };
     return { kind: 'issued', grant: grantOf(name, database), login: username, files, addresses };
   },
@@ -110,8 +117,16 @@ async function listApplicationDatabases(operators: SecretStore): Promise<Readonl
   );
 }
 
+function isUsable(database: string): boolean {
+  return /^[\w-]{1,63}$/.test(database) && !reservedDatabases.includes(database.toLowerCase());
+}
+
 function grantOf(name: string, database: string): AccessGrant {
-  return { name, may: `read and write the database ${database}`, ends: null };
+  const may =
+    database === monitoringGrant
+      ? 'read statistics and settings, with the role clusterMonitor'
+      : `read and write the database ${database}`;
+  return { name, may, ends: null };
 }
 
 function refused(because: string, next?: AccessRefused['next']): AccessRefused {

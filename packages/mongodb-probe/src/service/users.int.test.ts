@@ -90,6 +90,26 @@ describe('a new replica set of five', () => {
     expect(await access.list(stores.operators)).toEqual([]);
   });
 
+  it('gives monitoring the statistics, and no data', async () => {
+    const stores = { secrets: memorySecrets(set.secrets), operators: memorySecrets() };
+    const context = { ...stores, description: set.layout, reach: set.connection, now: Date.now() };
+    const issued = await access.issue(context, {
+      name: 'exporter',
+      prefix: null,
+      days: 90,
+      monitoring: true,
+    });
+    if (issued.kind !== 'issued') throw new Error(issued.because);
+    await using client = new MongoClient(issued.files['uri'] ?? '', { ca: issued.files['ca.pem'] ?? '' });
+    expect((await client.db('admin').command({ replSetGetStatus: 1 }))['members']).toHaveLength(5);
+    for (const [database, collection] of [
+      ['billing', 'invoices'],
+      ['local', 'oplog.rs'],
+    ] as const)
+      await expect(client.db(database).collection(collection).findOne()).rejects.toMatchObject({ code: 13 });
+    await expect(client.db().collection('more').insertOne({})).rejects.toMatchObject({ code: 13 });
+  });
+
   it('can be adopted, unless a member is outside the instances', async () => {
     const adopted = (nodes: readonly string[]): ClusterConnection => ({
       ...set.connection,

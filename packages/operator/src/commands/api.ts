@@ -235,10 +235,15 @@ export interface Cluster extends AsyncDisposable {
     use: (variables: Readonly<Record<string, string | undefined>>, signal: AbortSignal) => Promise<Value>,
     options?: CommandOptions,
   ): Promise<Value>;
-  /** `policy` is the text of the application's own rules. */
+  /** `policy` is the text of the application's own rules. With `monitoring`, the login can only read metrics. */
   issueAccess(
     application: string,
-    options?: CommandOptions & { readonly prefix?: string; readonly policy?: string; readonly days?: number },
+    options?: CommandOptions & {
+      readonly prefix?: string;
+      readonly policy?: string;
+      readonly monitoring?: boolean;
+      readonly days?: number;
+    },
   ): Promise<IssuedAccess>;
   listAccess(options?: CommandOptions): Promise<readonly AccessGrant[]>;
   /** With `earlier`, the application keeps its newest login. */

@@ -1,4 +1,4 @@
-import { CommandFailed } from '@moult/service';
+import { CommandFailed, type ServiceDefinition } from '@moult/service';
 import type { z } from 'zod';
 import { type Config, configSchema } from '../account/settings/config.js';
 import { configFileName } from '../account/settings/load.js';
@@ -52,6 +52,16 @@ export function resolvedProblems(
   ];
 }
 
+/** Refuses `network.certificateNames` for a service that cannot add names to its certificates. Pure. */
+export function findNameProblems(
+  { network }: ResolvedCluster,
+  { name, provisioning }: ServiceDefinition,
+): readonly Problem[] {
+  if (network.certificateNames === undefined || provisioning?.certificates?.issueForNames !== undefined)
+    return [];
+  return [{ key: 'network.certificateNames', message: `is not supported for ${name}: remove it` }];
+}
+
 type Rule = readonly [
   key: string,
   message: string,
@@ -68,6 +78,11 @@ const rules: readonly Rule[] = [
     'backup',
     'is not supported for an adopted cluster: remove it',
     (_, { access, isAdopted }) => isAdopted && access.backup !== undefined,
+  ],
+  [
+    'network.certificateNames',
+    'is not supported for an adopted cluster: remove it',
+    ({ network }, { isAdopted }) => isAdopted && network.certificateNames !== undefined,
   ],
   [
     'image.id',

@@ -155,14 +155,7 @@ function merge(base: unknown, override: unknown, path = ''): unknown {
 
 function withDefaults(options: ClusterDefinition, image: ResolvedImage): ResolvedCluster {
   const { name, service, volume, monitoring, permissionsBoundary } = options;
-  const {
-    nodes = 3,
-    network = {},
-    clients = [],
-    tags = {},
-    authentication = true,
-    strategy = 'swap',
-  } = options;
+  const { nodes = 3, clients = [], tags = {}, authentication = true, strategy = 'swap' } = options;
   return {
     name,
     service: resolveService(service),
@@ -170,7 +163,7 @@ function withDefaults(options: ClusterDefinition, image: ResolvedImage): Resolve
     nodes,
     instanceType: options.instanceType ?? (image.architecture === 'arm64' ? 't4g.small' : 't3.small'),
     volume: { sizeGiB: 8, type: 'gp3', ...volume },
-    network,
+    network: resolveNetwork(options.network),
     clients,
     tags,
     monitoring: monitoringOf(monitoring),
@@ -192,6 +185,17 @@ function resolveService({
     ...service,
     ...(usesNodeRole && { usesNodeRole }),
     ...(extensions.length > 0 && { extensions: [...new Set(extensions)].sort() }),
+  };
+}
+
+/** An empty list of names is left out, so that it changes no digest. */
+function resolveNetwork({
+  certificateNames = [],
+  ...network
+}: ClusterDefinition['network'] = {}): ResolvedCluster['network'] {
+  return {
+    ...network,
+    ...(certificateNames.length > 0 && { certificateNames: [...new Set(certificateNames)] }),
   };
 }
 

@@ -87,11 +87,31 @@ const network = {
   domain: z.string().exactOptional(),
 };
 
-/** The network options that this version knows. */
+/** The network options that are also command settings. */
 export const networkKeys: readonly string[] = Object.keys(network);
 
-/** Validates the types of the network options. */
-export const networkSchema: z.ZodType<NetworkOptions> = z.strictObject(network);
+/** The SSM parameter with a node's key and certificate has room for this many names of the greatest length. */
+const maxCertificateNames = 5;
+
+const certificateName = z
+  .string('must be a string')
+  .trim()
+  .toLowerCase()
+  .transform((name) => name.replace(/\.$/, ''))
+  .pipe(
+    z
+      .hostname('must be a DNS name like db.example.com')
+      .refine((name) => !/^[\d.]+$/.test(name), 'must be a DNS name, and not an address'),
+  );
+
+/** Validates the network options of a definition as it is written. */
+export const networkSchema: z.ZodType<NetworkOptions> = z.strictObject({
+  ...network,
+  certificateNames: z
+    .array(certificateName, 'must be a list')
+    .max(maxCertificateNames, `must have at most ${String(maxCertificateNames)} names`)
+    .exactOptional(),
+});
 
 const urlArchive = { url: z.string(), sha256: file.sha256 };
 const fileArchive = { file: z.string(), sha256: file.sha256 };
@@ -133,7 +153,7 @@ export const resolvedSchema: z.ZodType<ResolvedCluster> = z.looseObject({
     iops: z.int().exactOptional(),
     throughput: z.int().exactOptional(),
   }),
-  network: z.looseObject(network),
+  network: z.looseObject({ ...network, certificateNames: strings.exactOptional() }),
   clients: z.union([strings, z.literal('none')]),
   tags: z.record(z.string(), z.string()),
   monitoring: z.looseObject({

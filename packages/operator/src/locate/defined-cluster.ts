@@ -11,7 +11,7 @@ import { accessKeys, configFlags } from '../account/settings/flags.js';
 import { configFileName } from '../account/settings/load.js';
 import { mergeConfig } from '../account/settings/merge.js';
 import { sources } from '../account/settings/sources.js';
-import { invalidDefinition } from '../definition/problems.js';
+import { findNameProblems, invalidDefinition } from '../definition/problems.js';
 import { type ClusterTarget, resolveAccess, resolveCluster } from '../definition/resolve.js';
 import type { ResolvedCluster } from '../definition/resolved.js';
 import { accessSettings, settingsOf } from '../definition/settings.js';
@@ -144,6 +144,7 @@ async function requireServiceImages(
   const problems = [
     ...(size === null ? [] : [{ key: 'nodes', message: size }]),
     ...findDatabaseProblems(definition, await entry.load()),
+    ...findNameProblems(definition, await entry.load()),
     ...requestProblems(images, {
       ...toImageRequest(definition, imageFolder),
       authentication,

@@ -12,6 +12,7 @@ export function toDeployment(
   name: string,
 ): DesiredDeployment {
   const { tags, volume, monitoring, authentication, pointInTimeRecovery: archive } = definition;
+  const { certificateNames } = definition.network;
   const clusterSettings = mergeClusterSettings(definition);
   const { clientPorts } = requireCapability(service, 'provisioning');
   return {
@@ -30,6 +31,7 @@ export function toDeployment(
       volumeType: volume.type,
       ...(volume.iops === undefined ? {} : { volumeIops: volume.iops }),
       ...(volume.throughput === undefined ? {} : { volumeThroughput: volume.throughput }),
+      ...(certificateNames && { certificateNames }),
       rolePolicies: monitoring.policies,
       // The stack rejects the keys that a newer Moult may have added to a recorded port.
       monitoringPorts: monitoring.ports.map(({ port, protocol, from }) => ({ port, protocol, from })),

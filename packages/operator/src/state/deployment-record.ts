@@ -61,7 +61,10 @@ const schema: z.ZodType<DeploymentRecord> = z.object({
  */
 export function releaseName({ definition, imageId, variant }: Deployed): string {
   const { name, service, instanceType, pointInTimeRecovery } = definition;
-  const release = `${name}-${service.version}-${digestOf({ imageId, instanceType, pointInTimeRecovery }).slice(0, 8)}`;
+  // A node loads its certificate when it starts, so other names need new instances.
+  const certificateNames = definition.network.certificateNames?.toSorted();
+  const digest = digestOf({ imageId, instanceType, pointInTimeRecovery, certificateNames });
+  const release = `${name}-${service.version}-${digest.slice(0, 8)}`;
   return variant === undefined ? release : `${release}-${variant}`;
 }
 

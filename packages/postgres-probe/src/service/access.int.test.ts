@@ -7,9 +7,8 @@ import * as sessions from '../client/session.js';
 import { createAccessContext } from '../test-support/access-context.js';
 import { Cluster } from '../test-support/cluster.js';
 import { type Member, password } from '../test-support/member.js';
-import { createAccess } from './access.js';
+import { access } from './access.js';
 
-const access = createAccess('sslmode=verify-ca');
 const stored = new Map<string, string>();
 const unreachable = new Set<string>();
 
@@ -210,4 +209,32 @@ test('an application that stays in template1 does not keep others from getting a
   await logIn(squatter, { database: 'template1' });
   expect(await request('newcomer')).toMatchObject({ kind: 'issued' });
   await expect(logIn(squatter, { database: 'template1' })).rejects.toThrow('permission denied');
+});
+
+test('a monitoring login reads statistics on every member, and no data', async () => {
+  const issued = await access.issue(context, { name: 'exporter', prefix: null, days: 90, monitoring: true });
+  if (issued.kind === 'refused') throw new Error(issued.because);
+  const { user = '', password: secret = '' } = issued.files;
+  const login = {
+    ...issued,
+    files: { ...issued.files, uri: `postgresql://${user}:${secret}@any/postgres?` },
+  };
+  await primary.query('create table private (id int)');
+  const query = await logIn(login);
+  expect(await query('select from pg_stat_replication where sent_lsn is not null')).toHaveLength(2);
+  for (const text of ['select from private', 'create table public.more ()', 'select from pg_authid'])
+    await expect(query(text), text).rejects.toMatchObject({ code: '42501' });
+  await expect(logIn(login, { database: 'billing' })).rejects.toMatchObject({ code: '42501' });
+  const readLag = async () =>
+    (await logIn(login, { member: standby }))(
+      'select from pg_stat_wal_receiver where flushed_lsn is not null',
+    );
+  await expect.poll(readLag).toHaveLength(1);
+  expect(await (access.logins as ApplicationLogins).list(context)).toContainEqual({
+    id: user,
+    application: 'exporter',
+    grant: '$monitoring',
+  });
+  expect(await access.end(context, 'exporter')).toEqual({ kind: 'ended' });
+  expect(await listRoles('exporter')).toEqual([]);
 });

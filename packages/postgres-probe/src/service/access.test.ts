@@ -2,11 +2,9 @@ import { afterEach, expect, test, vi } from 'vitest';
 import * as sessions from '../client/session.js';
 import { createAccessContext } from '../test-support/access-context.js';
 import type { ExistingNames } from './access-rules.js';
-import { createAccess } from './access.js';
+import { access } from './access.js';
 
 afterEach(() => void vi.restoreAllMocks());
-
-const access = createAccess('sslmode=verify-ca');
 
 /** A primary `pg-2` and a standby that record their statements. `access.int.test.ts` runs the same statements on PostgreSQL. */
 function openCluster(existing: ExistingNames = { role: 'missing', owner: null }) {
@@ -16,7 +14,7 @@ function openCluster(existing: ExistingNames = { role: 'missing', owner: null })
     if (text.includes('pg_is_in_recovery')) return node === 'pg-2' ? [] : [{}];
     if (text.includes('as owner')) return [existing];
     if (text.includes('as application'))
-      return [{ role: 'shop.1', application: 'shop', canLogIn: true, database: 'shop' }];
+      return [{ role: 'shop.1', application: 'shop', canLogIn: true, memberOf: 'shop' }];
     return text.includes('datacl is null') ? [{}] : [];
   };
   vi.spyOn(sessions, 'runInSession').mockImplementation(({ host }, _, work) =>
@@ -44,10 +42,29 @@ test('the password is in the connection string, and in no statement or secret', 
   const { issue, statements, stored } = openCluster();
   const issued = await issue();
   const uri = issued.kind === 'issued' ? issued.files['uri'] : '';
-  const pattern = /^postgresql:\/\/shop\.\w{8}:([\w-]{32})@pg-1:5432,pg-2:5432\/shop\?sslmode=verify-ca$/;
+  const pattern =
+    /^postgresql:\/\/shop\.\w{8}:([\w-]{32})@pg-1:5432,pg-2:5432\/shop\?target_session_attrs=read-write&/;
   expect(uri).toMatch(pattern);
   expect(statements.join('\n')).not.toContain(pattern.exec(uri ?? '')?.[1]);
   expect(stored).toEqual(new Map([['database-shop', 'shop']]));
+});
+
+test('JDBC gets every member, and a proxy gets a string only once the certificates have its name', async () => {
+  const { context } = openCluster();
+  const readFiles = async (certificateNames: readonly string[]) => {
+    const nodes = context.description.nodes.map((node) => ({ ...node, certificateNames }));
+    const description = { ...context.description, nodes };
+    const issued = await access.issue({ ...context, description }, { name: 'shop', prefix: null, days: 90 });
+    return issued.kind === 'issued' ? issued.files : {};
+  };
+  const files = await readFiles([]);
+  expect(Object.keys(files)).toEqual(['ca.pem', 'uri', 'jdbc-url']);
+  expect(files['jdbc-url']).toMatch(
+    /^jdbc:postgresql:\/\/pg-1:5432,pg-2:5432\/shop\?.*targetServerType=primary/,
+  );
+  expect((await readFiles(['db.example.com', 'other.example.com']))['proxy-uri']).toMatch(
+    /^postgresql:\/\/shop\..+@db\.example\.com:5432\/shop\?sslmode=verify-full&sslrootcert=ca\.pem$/,
+  );
 });
 
 test('a new database is closed to other roles before its first login exists', async () => {

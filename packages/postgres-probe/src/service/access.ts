@@ -1,5 +1,10 @@
 import { etcdSecretNames } from '@moult/etcd-probe/internal';
-import { readSecret } from '@moult/member-probe/internal';
+import {
+  chooseDatabaseGrant,
+  monitoringGrant,
+  readDatabasePrefix,
+  readSecret,
+} from '@moult/member-probe/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import type {
   AccessContext,
@@ -13,7 +18,6 @@ import type {
   ClusterConnection,
   SecretStore,
 } from '@moult/service';
-import { databasePort } from '../client/member.js';
 import { findConflict, findNameProblem } from './access-rules.js';
 import {
   createLogin,
@@ -24,40 +28,26 @@ import {
   listLogins,
   listOtherDatabases,
   type LoginRole,
+  monitoringRole,
   readExistingNames,
   type Server,
   terminateSessions,
 } from './application-roles.js';
+import { buildConnectionStrings, listAddresses } from './connection-strings.js';
 
-/** An operator-only secret `database-NAME` holds the name of that application's database. */
+/** An operator-only secret `database-NAME` holds the name of that application's database, or {@link monitoringGrant}. */
 const grantPrefix = 'database-';
-
-/**
- * Gives each application its own database. `--prefix` names it; the default is the application's name. `connectionOptions` is the query of
- * the issued connection strings.
- */
-export function createAccess(connectionOptions: string): ApplicationAccess {
-  return {
-    isAsked: () => Promise.resolve(true),
-    enable: () => Promise.resolve({ kind: 'unchanged' }),
-    neverExpires: true,
-    list: async (operators) => [...(await readGrants(operators))].map(([name, one]) => toGrant(name, one)),
-    issue: (context, wanted) => issue(context, wanted, connectionOptions),
-    end: revoke,
-    logins: applicationLogins,
-  };
-}
 
 /** A login's grant is read from the data, because a point in time has no saved secrets. */
 const applicationLogins: ApplicationLogins = {
   grantPrefix,
-  readPrefix: (database) => database,
+  readPrefix: readDatabasePrefix,
   list: async ({ reach }) =>
-    (await listLogins(await findPrimary(reach))).map(({ role, application, canLogIn, database }) => ({
+    (await listLogins(await findPrimary(reach))).map(({ role, application, canLogIn, memberOf }) => ({
       id: role,
       application,
       ...(!canLogIn && { isDisabled: true }),
-      ...(database !== null && { grant: database }),
+      ...(memberOf !== null && { grant: memberOf === monitoringRole ? monitoringGrant : memberOf }),
     })),
   revoke: async ({ reach }, revoked) => {
     const primary = await findPrimary(reach);
@@ -67,21 +57,56 @@ const applicationLogins: ApplicationLogins = {
   },
 };
 
-async function issue(
-  { reach, operators, description }: AccessContext,
-  { name, prefix, daysSaid }: AccessWanted,
-  connectionOptions: string,
-): Promise<AccessIssued | AccessRefused> {
-  const granted = (await readGrants(operators)).get(name);
-  const database = prefix ?? granted ?? name;
+/** Gives each application its own database. `--prefix` names it; the default is the application's name. */
+export const access: ApplicationAccess = {
+  isAsked: () => Promise.resolve(true),
+  enable: () => Promise.resolve({ kind: 'unchanged' }),
+  neverExpires: true,
+  takesMonitoring: true,
+  list: async (operators) => [...(await readGrants(operators))].map(([name, one]) => toGrant(name, one)),
+  issue,
+  end: revoke,
+  logins: applicationLogins,
+};
+
+async function issue(context: AccessContext, wanted: AccessWanted): Promise<AccessIssued | AccessRefused> {
+  const { name, daysSaid } = wanted;
   if (daysSaid === true) return refuse('--days: a PostgreSQL password does not expire.');
+  const grant = chooseDatabaseGrant(wanted, (await readGrants(context.operators)).get(name));
+  if (typeof grant !== 'string') return grant;
+  return grant === monitoringGrant
+    ? issueForMonitoring(context, name)
+    : issueForDatabase(context, name, grant);
+}
+
+/** An exporter connects to each member, so it gets the parts of a login and no connection string. */
+async function issueForMonitoring(
+  { reach, operators, description }: AccessContext,
+  name: string,
+): Promise<AccessIssued> {
+  const ca = await readSecret(reach, etcdSecretNames.clientAuthority);
+  const primary = await findPrimary(reach);
+  await operators.replace(grantPrefix + name, monitoringGrant);
+  const { user, password } = await createLogin(primary, { application: name, memberOf: monitoringRole });
+  return {
+    kind: 'issued',
+    grant: toGrant(name, monitoringGrant),
+    login: user,
+    files: { 'ca.pem': ca, user, password },
+    addresses: listAddresses(description.nodes),
+  };
+}
+
+async function issueForDatabase(
+  { reach, operators, description }: AccessContext,
+  name: string,
+  database: string,
+): Promise<AccessIssued | AccessRefused> {
   const problem = findNameProblem(database);
   if (problem !== null)
     return refuse(
       `An application cannot use the database "${database}": ${problem}. Name another one with --prefix.`,
     );
-  if (granted !== undefined && granted !== database)
-    return refuse(`${name} uses the database ${granted}: revoke that access first.`, `end ${name}`);
   const ca = await readSecret(reach, etcdSecretNames.clientAuthority);
   const primary = await findPrimary(reach);
   const existing = await readExistingNames(primary, database);
@@ -91,11 +116,7 @@ async function issue(
   await operators.replace(grantPrefix + name, database);
   await ensureDatabase(primary, database, existing);
   const others = await listOtherDatabases(primary, database, database);
-  const { user, password } = await createLogin(primary, { application: name, database });
-  const addresses = description.nodes.map(
-    ({ serviceAddress }) => `${serviceAddress}:${String(databasePort)}`,
-  );
-  const uri = `postgresql://${user}:${password}@${addresses.join(',')}/${database}?${connectionOptions}`;
+  const login = await createLogin(primary, { application: name, memberOf: database });
   const cautions = others.map(
     (other) =>
       `${name} can also connect to the database ${other}. To prevent that, grant CONNECT on it to its own users, and revoke it from PUBLIC.`,
@@ -103,9 +124,9 @@ async function issue(
   return {
     kind: 'issued',
     grant: toGrant(name, database),
-    login: user,
-    files: { 'ca.pem': ca, uri },
-    addresses,
+    login: login.user,
+    files: { 'ca.pem': ca, ...buildConnectionStrings({ ...login, database }, description.nodes) },
+    addresses: listAddresses(description.nodes),
     cautions,
   };
 }
@@ -184,7 +205,11 @@ async function readGrants(operators: SecretStore): Promise<ReadonlyMap<string, s
 }
 
 function toGrant(name: string, database: string): AccessGrant {
-  return { name, may: `create, read and write tables in the database ${database}, as its owner`, ends: null };
+  const may =
+    database === monitoringGrant
+      ? `read statistics, settings and running queries, with the role ${monitoringRole}`
+      : `create, read and write tables in the database ${database}, as its owner`;
+  return { name, may, ends: null };
 }
 
 /** `args` are those of the `access` command that helps. */

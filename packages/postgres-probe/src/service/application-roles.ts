@@ -21,9 +21,12 @@ export interface LoginRole {
   readonly application: string;
   /** False once its access is revoked. */
   readonly canLogIn: boolean;
-  /** The database whose owner the role is a member of. Null if an operator has revoked that. */
-  readonly database: string | null;
+  /** The owner of the application's database, which has its name, or {@link monitoringRole}. Null if an operator has revoked that. */
+  readonly memberOf: string | null;
 }
+
+/** PostgreSQL's predefined role that reads statistics and settings. */
+export const monitoringRole = 'pg_monitor';
 
 /** The comments that mark Moult's roles. A role cannot change its own comment, and backups and pg_upgrade keep it. */
 const ownerComment = 'moult: owner of the database of this name';
@@ -119,19 +122,19 @@ export function ensureDatabase(
   });
 }
 
-/** Creates a new login. Its sessions act as the owner of the database, so that its tables outlast it and serve the next login. */
+/** Creates a new login. Its sessions act as the role `memberOf`, so that its tables outlast it and serve the next login. */
 export async function createLogin(
   primary: Server,
-  { application, database }: { readonly application: string; readonly database: string },
+  { application, memberOf }: { readonly application: string; readonly memberOf: string },
 ): Promise<{ readonly user: string; readonly password: string }> {
   const user = `${application}.${randomBytes(4).toString('hex')}`;
   const password = randomBytes(24).toString('base64url');
   const verifier = buildScramVerifier(password, randomBytes(16));
-  const [role, owner] = [escapeIdentifier(user), escapeIdentifier(database)];
+  const [role, group] = [escapeIdentifier(user), escapeIdentifier(memberOf)];
   await runAsSuperuser(primary, (query) =>
-    query(`create role ${role} login password ${escapeLiteral(verifier)} in role ${owner};
+    query(`create role ${role} login password ${escapeLiteral(verifier)} in role ${group};
       comment on role ${role} is ${escapeLiteral(loginComment + application)};
-      alter role ${role} set role = ${escapeLiteral(database)}`),
+      alter role ${role} set role = ${escapeLiteral(memberOf)}`),
   );
   return { user, password };
 }
@@ -155,17 +158,19 @@ const loginRows = z.array(
     role: z.string(),
     application: z.string(),
     canLogIn: z.boolean(),
-    database: z.string().nullable(),
+    memberOf: z.string().nullable(),
   }),
 );
 
 /** Lists the logins of all applications. */
 export async function listLogins(primary: Server): Promise<readonly LoginRole[]> {
   const text = `select rolname as role, substr(comment, length($1) + 1) as application, rolcanlogin as "canLogIn",
-      (select min(pg_get_userbyid(roleid)::text) from pg_auth_members
-        where member = r.oid and shobj_description(roleid, 'pg_authid') = $2) as database
+      (select pg_get_userbyid(roleid)::text as name from pg_auth_members
+        where member = r.oid and (shobj_description(roleid, 'pg_authid') = $2 or roleid = $3::regrole)
+        order by roleid = $3::regrole, name limit 1) as "memberOf"
     from pg_roles r, shobj_description(r.oid, 'pg_authid') comment where starts_with(comment, $1) order by 1`;
-  return loginRows.parse(await runAsSuperuser(primary, (query) => query(text, [loginComment, ownerComment])));
+  const values = [loginComment, ownerComment, monitoringRole];
+  return loginRows.parse(await runAsSuperuser(primary, (query) => query(text, values)));
 }
 
 /** Makes the server refuse new sessions of these roles. */
@@ -216,7 +221,7 @@ export function terminateSessions(server: Server, roles: readonly string[]): Pro
  * Drops a disabled login. Safety rule: no data is dropped, so its objects go to the owner of its database. Returns false if the role has to
  * stay, because it has objects elsewhere or privileges of its own.
  */
-export async function dropLogin(primary: Server, { role, database }: LoginRole): Promise<boolean> {
+export async function dropLogin(primary: Server, { role, memberOf: database }: LoginRole): Promise<boolean> {
   const name = escapeIdentifier(role);
   if (await tryDropRole(primary, name)) return true;
   if (database === null || (await readExistingNames(primary, database)).owner !== database) return false;

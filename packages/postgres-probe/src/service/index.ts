@@ -11,10 +11,11 @@ import { clusterSettings } from '../settings/cluster-settings.js';
 import { overrides } from '../settings/overrides.js';
 import { openSlotCopies } from '../slots/slot-copies.js';
 import { SlotKeeper } from '../slots/slot-keeper.js';
-import { createAccess } from './access.js';
+import { access } from './access.js';
 import { postgresAdoption } from './adoption.js';
 import { postgresBackup } from './backup.js';
 import { postgresClientPorts } from './client-ports.js';
+import { libpqOptions } from './connection-strings.js';
 import { diagnostics, lockServerDiagnostics } from './diagnostics.js';
 import { logins } from './logins.js';
 import { passwords } from './passwords.js';
@@ -22,10 +23,6 @@ import { postgresRenewal } from './postgres-renewal.js';
 import { rebuild, resize } from './resize.js';
 
 const newPassword = (): string => randomBytes(24).toString('base64url');
-
-/** Without the timeouts, a client waits minutes for a terminated instance. */
-const connectionOptions =
-  'target_session_attrs=read-write&sslmode=verify-ca&sslrootcert=ca.pem&connect_timeout=3&keepalives_idle=5&keepalives_interval=2&keepalives_count=3&tcp_user_timeout=11000';
 
 /** `psql` gets the addresses of all members and picks the primary. */
 const client: ClientSupport = {
@@ -54,7 +51,7 @@ const client: ClientSupport = {
   served: {
     port: databasePort,
     authority: etcdSecretNames.clientAuthority,
-    buildConnectionString: (addresses) => `postgresql://${addresses.join(',')}/?${connectionOptions}`,
+    buildConnectionString: (addresses) => `postgresql://${addresses.join(',')}/?${libpqOptions}`,
   },
 };
 
@@ -119,7 +116,7 @@ export const postgres: ServiceDefinition = {
   resize,
   backup: postgresBackup,
   rotations: { default: postgresRenewal },
-  access: createAccess(connectionOptions),
+  access,
   client,
   workload: async () => (await import('../workload/index.js')).workload,
   keyValue: async (connection, node) => {

@@ -1,7 +1,7 @@
 import type { Duplex } from 'node:stream';
 import type { WorkloadConnection } from '@moult/service';
 import { expect, test } from 'vitest';
-import { createAccess } from '../service/access.js';
+import { access } from '../service/access.js';
 import { createAccessContext } from '../test-support/access-context.js';
 import { Cluster } from '../test-support/cluster.js';
 import { connectTo } from '../test-support/connection.js';
@@ -19,7 +19,6 @@ test('an application writes and deletes with only its issued files, until they a
   const reach = connectTo(cluster);
   const ca = primary.spec.certificate.cert;
   const context = { ...createAccessContext({ ...reach, ca, password, stored: new Map() }), reach };
-  const access = createAccess('sslmode=verify-ca');
   const issued = await access.issue(context, { name: 'shop-1', prefix: null, days: 90 });
   if (issued.kind !== 'issued') throw new Error(issued.because);
   const streams: Duplex[] = [];

@@ -6,7 +6,7 @@ const repair = source('commands/repair/automatic-repair');
 const repairTest = source('commands/repair/automatic-repair.test');
 const checkTest = source('commands/status/check.test');
 
-/** Invariants of the commands that timers run. */
+/** Invariants of the commands that timers run, and of the access of monitoring and proxies. */
 export const monitoringInvariants: readonly DataInvariant[] = [
   {
     id: 'honest-check',
@@ -89,6 +89,58 @@ export const monitoringInvariants: readonly DataInvariant[] = [
         find: 'last, recheck });',
         put: 'last });',
         test: [repairTest, 'checked again under the lease'],
+      },
+    ],
+  },
+  {
+    id: 'monitoring-login',
+    rules: [
+      {
+        rule: 'a service without such a login refuses the option',
+        file: source('commands/access/run'),
+        find: 'wanted.monitoring === true && given.takesMonitoring !== true',
+        put: 'false',
+        test: [source('commands/access/run.test'), 'issues no other login in its place'],
+      },
+      {
+        rule: 'a restore does not turn it into the owner of a database',
+        file: 'packages/member-probe/src/client/database-grant.ts',
+        find: '(lostGrant === monitoringGrant ? lostGrant : name)',
+        put: 'name',
+        test: ['packages/member-probe/src/client/database-grant.test.ts', 'stays one without the option'],
+      },
+    ],
+    callSites: [
+      {
+        rule: "Consul's has no files for an agent",
+        file: 'packages/consul-probe/src/service/issue-access.ts',
+        find: 'application.policy !== monitoringPolicy',
+        put: 'true',
+        test: ['packages/consul-probe/src/service/consul-access.test.ts', 'monitoring gets a token'],
+      },
+    ],
+  },
+  {
+    id: 'certificate-names',
+    rules: [
+      {
+        rule: 'the copies of a rotation get the names',
+        file: 'packages/member-probe/src/certificates/certificate-names.ts',
+        find: 'nameWithCopies(`server-${node.name}`)',
+        put: '[`server-${node.name}`]',
+        test: [
+          'packages/member-probe/src/certificates/certificate-names.test.ts',
+          'during a rotation survives',
+        ],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'the certificates are stored before Terraform runs',
+        file: source('provisioned/rollout/apply-stack'),
+        find: 'for (const [name, text] of certificates) await secretsOf(session).nodes.replace(name, text);',
+        put: '',
+        test: [source('provisioned/rollout/apply-stack.test'), 'stored before Terraform creates'],
       },
     ],
   },

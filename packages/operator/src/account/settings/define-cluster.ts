@@ -73,6 +73,8 @@ export interface NetworkOptions {
   readonly hostedZone?: string;
   /** The cluster's DNS name in the hosted zone. Default: `CLUSTER.ENVIRONMENT`. */
   readonly domain?: string;
+  /** Up to five further DNS names for the members' certificates, such as that of a proxy or load balancer. */
+  readonly certificateNames?: readonly string[];
 }
 
 /** A port that monitoring may connect to. */

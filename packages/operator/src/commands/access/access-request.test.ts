@@ -32,3 +32,13 @@ test.each([
 ])('%j with %j is refused with the cause', (words, options, says) => {
   expect(() => accessRequest(words, options)).toThrow(says);
 });
+
+test('--monitoring reaches the service, and excludes access to data', () => {
+  expect(accessRequest(['issue', 'prometheus'], { monitoring: true })).toMatchObject({
+    wanted: { monitoring: true },
+  });
+  for (const rules of [{ prefix: 'shop' }, { policy: 'rules' }])
+    expect(() => accessRequest(['issue', 'prometheus'], { monitoring: true, ...rules })).toThrow(
+      'cannot be combined',
+    );
+});

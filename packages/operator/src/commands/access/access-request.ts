@@ -24,6 +24,8 @@ export interface AccessOptions {
   readonly earlier?: boolean | undefined;
   /** The text of the application's own rules. */
   readonly policy?: string | undefined;
+  /** Asks for a login that can only read metrics. */
+  readonly monitoring?: boolean | undefined;
   readonly days?: number | undefined;
   /** The folder for the credential files. */
   readonly out?: string | undefined;
@@ -61,17 +63,31 @@ function refuseMore(does: string, more: readonly string[]): void {
   if (more.length > 0) throw CommandFailed.ofInput(`access ${does} does not take ${more.join(' ')}.`);
 }
 
-function createIssueRequest(
-  name: string,
-  { prefix, defaultPrefix, policy, days, out: folder, delivery = 'folder' }: AccessOptions,
-): AccessRequest {
+function createIssueRequest(name: string, options: AccessOptions): AccessRequest {
+  const { prefix, defaultPrefix, policy, monitoring, days, out: folder, delivery = 'folder' } = options;
   const wanted = {
     name: requireName(name),
     prefix: prefix ?? null,
     days: daysOf(days),
     ...(defaultPrefix !== undefined && { defaultPrefix }),
     ...(policy !== undefined && { policy }),
+    ...(monitoring === true && { monitoring }),
   };
+  checkRules(options);
+  return {
+    does: 'issue',
+    wanted: days === undefined ? wanted : { ...wanted, daysSaid: true },
+    folder,
+    delivery,
+  };
+}
+
+/** Checks the options that say what a login may do. */
+function checkRules({ prefix, policy, monitoring }: AccessOptions): void {
+  if (monitoring === true && (prefix ?? policy) !== undefined)
+    throw CommandFailed.ofInput(
+      '--monitoring gives no access to data, so it cannot be combined with --prefix or --policy.',
+    );
   if (policy !== undefined && prefix !== undefined)
     throw CommandFailed.ofInput(
       '--policy replaces the rules for a prefix, so it cannot be combined with --prefix.',
@@ -79,12 +95,6 @@ function createIssueRequest(
   if (policy?.trim() === '') throw CommandFailed.ofInput('--policy: must not be empty.');
   if (prefix === '')
     throw CommandFailed.ofInput('--prefix: must not be empty, because it would match every key.');
-  return {
-    does: 'issue',
-    wanted: days === undefined ? wanted : { ...wanted, daysSaid: true },
-    folder,
-    delivery,
-  };
 }
 
 function nameIn(does: string, [name, ...more]: readonly string[]): string {

@@ -30,6 +30,7 @@ export const accessCommand: Command<CommandRequest, AccessResult> = {
       says: "the application's own ACL rules, instead of a prefix, if the service has such rules",
       value: 'file',
     },
+    { flags: '--monitoring', says: "a login that can read the service's metrics, and no data" },
     {
       flags: '--days <number>',
       says: 'days until the credentials expire, at most 365; default: 90',

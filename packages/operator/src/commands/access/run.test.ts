@@ -177,6 +177,16 @@ test('a service that takes no policy refuses one', async () => {
   expect(names).toEqual([]);
 });
 
+test('a service without a login for monitoring issues no other login in its place', async () => {
+  const { access: service, names } = given(true);
+  const { session } = sessionWith(service);
+  const asked = request('prometheus', join(session.folder, 'prometheus'));
+  await expect(
+    manageAccess(session, { ...asked, wanted: { ...asked.wanted, monitoring: true } }, yes),
+  ).rejects.toThrow('has no login for its metrics');
+  expect(names).toEqual([]);
+});
+
 test("an agent's login is recorded too, and a grant that a restore has removed reaches the service", async () => {
   const service = given(true).access;
   const issue: ApplicationAccess['issue'] = async (context, wanted) => {

@@ -5,6 +5,7 @@ import {
   type AccessIssued,
   type AccessRefused,
   type AccessStep,
+  type AccessWanted,
   type ApplicationAccess,
 } from '@moult/service';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
@@ -63,12 +64,7 @@ export async function runProvisioned(
   const request = checkRequest(parsed);
   const given = requireCapability(session.release.service, 'access');
   if (request.does === 'list') return given.list(secretsOf(session).operators);
-  if (request.does === 'issue' && request.wanted.policy !== undefined && given.takesPolicy !== true)
-    throw CommandFailed.of(
-      'not-supported',
-      1,
-      `--policy: ${session.release.service.name} takes no policy. Use --prefix.`,
-    );
+  if (request.does === 'issue') refuseUnsupported(session.release.service.name, given, request.wanted);
   const stack = await readRunningStack(session, 'create');
   await using opened = await openObservedCluster(session, stack);
   const at = { session, given, place: accessContext(secretsOf(session), stack, opened.reach, session.now()) };
@@ -78,6 +74,18 @@ export async function runProvisioned(
   else await enable(at, confirm);
   if (request.does !== 'enable') await copyRevocations(session);
   return undefined;
+}
+
+function refuseUnsupported(service: string, given: ApplicationAccess, wanted: AccessWanted): void {
+  if (wanted.policy !== undefined && given.takesPolicy !== true)
+    throw CommandFailed.of('not-supported', 1, `--policy: ${service} takes no policy. Use --prefix.`);
+  // Safety rule: a service that does not know the option would issue a login that can write.
+  if (wanted.monitoring === true && given.takesMonitoring !== true)
+    throw CommandFailed.of(
+      'not-supported',
+      1,
+      `--monitoring: ${service} has no login for its metrics. Open their port with monitoring.ports.`,
+    );
 }
 
 async function issue(

@@ -50,3 +50,28 @@ test.each([
     ).toEqual(expected);
   },
 );
+
+/** A cluster whose definition has a new name for its certificates. */
+function openRenamed(issueForNames: () => Promise<ReadonlyMap<string, string>>) {
+  const { session, writes } = recordedSession();
+  const { release } = session;
+  const provisioning = { ...release.service.provisioning, certificates: { issueForNames } };
+  const service = { ...release.service, provisioning } as never;
+  const renamed = { ...session, release: { ...release, service, stack: { certificateNames: ['proxy'] } } };
+  const changes = [{ type: 'aws_launch_template', action: 'update' }] as const;
+  return { ...fakeTerraform(renamed, { changes }), writes };
+}
+
+test('certificates with new names are stored before Terraform creates their launch template', async () => {
+  const { session, writes } = openRenamed(() => Promise.resolve(new Map([['server-consul-1', 'renamed']])));
+  const stored: unknown[] = [];
+  await applyStack(admitStep({ ...session, onApplied: () => void stored.push(...writes) }));
+  expect(stored).toMatchObject([{ name: 'PutParameter', input: { Value: 'renamed' } }]);
+});
+
+test('a missing CA key is refused before the definition is recorded', async () => {
+  const { session, commands } = openRenamed(() => Promise.reject(new Error('no key')));
+  const beforeApply = () => Promise.reject(new Error('recorded'));
+  await expect(applyStack(admitStep(session), { beforeApply })).rejects.toThrow('no key');
+  expect(commands()).not.toContain('apply');
+});

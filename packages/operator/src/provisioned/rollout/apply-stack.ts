@@ -1,11 +1,12 @@
-import { type ClusterDescription, planAddresses, regionalRole } from '@moult/cluster-stack/internal';
+import type { ClusterDescription, ClusterSpec } from '@moult/cluster-stack/internal';
 import type { Resource } from '@moult/aws/internal';
-import { CommandFailed } from '@moult/service';
-import { chooseSpec, type ChosenSpec } from '../stack/choose-spec.js';
-import { findSurplusVolumes, type StackState, volumesIn } from '../session/stack-state.js';
+import type { ChosenSpec } from '../stack/choose-spec.js';
+import { chooseWithKept } from '../stack/fit-spec.js';
+import { type StackState, volumesIn } from '../session/stack-state.js';
 import {
   readCurrentStackState,
   clusterId,
+  secretsOf,
   storesOf,
   stateLocation,
   type CommandSession,
@@ -18,6 +19,7 @@ import { clientLines } from '../session/resolve-clients.js';
 import { reclaimedLines, type ReclaimedData, clearOrphans, findReclaimable } from '../stack/clear-orphans.js';
 import { cautionLine } from '../../messages/plan-lines.js';
 import { withClusterLease, workspaceOf } from '../stack/with-cluster-lease.js';
+import { issueRenamedCertificates } from '../stack/certificate-names.js';
 import { changeLines } from '../stack/change-lines.js';
 import { ensureSecrets } from '../stack/ensure-secrets.js';
 import { holdServiceAddresses } from '../stack/hold-addresses.js';
@@ -29,22 +31,14 @@ import { restoreSharedSecret } from './restore-shared-secret.js';
 import { refuseExcessRules } from '../stack/refuse-excess-rules.js';
 import { refuseForbidden } from '../stack/refuse-forbidden.js';
 import { refuseRunningTerraform } from '../stack/refuse-running-terraform.js';
-import { refuseUnsafeCreation } from '../stack/refuse-unsafe-creation.js';
 import { findApplicablePlan, type LastPlan, planStackChanges } from '../stack/planned-changes.js';
 import { Stack, writeConfiguration } from '../stack/stack.js';
 import { describeStrayStates } from '../stack/stray-states.js';
-import {
-  describeDataVolumes,
-  grownLines,
-  tagVolumesWithBlock,
-  tagVolumesWithPlacements,
-} from '../stack/existing-volumes.js';
-import { fitToVolumes, refuseBusyVolumes } from '../stack/volume-changes.js';
+import { tagVolumesWithBlock, tagVolumesWithPlacements } from '../stack/existing-volumes.js';
+import { refuseBusyVolumes } from '../stack/volume-changes.js';
 import type { PlannedChange } from '../terraform/messages.js';
 import type { SavedPlan } from '../terraform/terraform.js';
-import type { CommandHints } from '../../messages/command-hints.js';
 import type { StackRequest } from '../stack/stack-request.js';
-import { nameSetting } from '../../account/settings/sources.js';
 import { sayStackChanges } from '../../messages/say-details.js';
 
 /** The applied stack, with the image and strategy for its nodes. */
@@ -91,7 +85,7 @@ export async function applyStack(from: CommandSession, request: StackRequest = {
     await refuseBusyVolumes(session, plan.changes);
     await refuseExcessRules(workspace, session.clients, { folder, state, changes: plan.changes });
     sayStackChanges(session, changeLines(plan.changes, existing === null ? 'new' : 'stands'), 'apply');
-    await request.beforeApply?.(session, state);
+    await prepareApply(session, request, state, chosen.spec);
     await stack.apply(plan);
     const description = await readApplied(session, plan.changes);
     await finishApply(session, request, existing, description);
@@ -108,6 +102,20 @@ export async function applyStack(from: CommandSession, request: StackRequest = {
   });
   stopIfInterrupted(from);
   return applied;
+}
+
+/** Runs the command's own step before the apply, and stores the certificates that the new launch template stands for. */
+async function prepareApply(
+  session: ClusterSession,
+  request: StackRequest,
+  state: StackState | null,
+  spec: ClusterSpec,
+): Promise<void> {
+  // A missing CA key is refused before the definition is recorded, because `renew-certificates`, its remedy, applies the recorded one.
+  const certificates = await issueRenamedCertificates(session, state?.description ?? null, spec);
+  await request.beforeApply?.(session, state);
+  // Safety rule: the certificates are stored before Terraform runs, because an instance of the new launch template is not replaced again.
+  for (const [name, text] of certificates) await secretsOf(session).nodes.replace(name, text);
 }
 
 /** Returns the plan that was shown, or else runs Terraform's plan. */
@@ -224,46 +232,6 @@ async function sayStrays(session: AccountSession, state: StackState | null): Pro
   for (const line of await describeStrayStates(session.clients.s3, at, state)) session.say(line);
 }
 
-async function chooseWithKept(
-  session: ClusterSession,
-  request: StackRequest,
-  state: StackState | null,
-  kept: ReclaimedData | null,
-): Promise<{ readonly chosen: ChosenSpec; readonly holdsData: boolean }> {
-  const existing = state?.description ?? null;
-  const chosen = await chooseSpec(session, existing, { ...request, kept: kept ?? undefined });
-  const volumes = kept?.volumes ?? {};
-  refuseStrays(chosen.spec, volumes, session.hints);
-  const holdsData = kept !== null && kept.block !== null;
-  await refuseUnsafeCreation(session, chosen, { stack: existing, holdsData });
-  const spec = await withExisting(session, request, chosen.spec, { state, volumes });
-  return { chosen: { ...chosen, spec, changes: [...chosen.changes, ...grownLines(spec)] }, holdsData };
-}
-
-/** Adjusts Terraform's input to existing resources: the data volumes and the IAM role's name. */
-async function withExisting(
-  session: AccountSession,
-  request: StackRequest,
-  wanted: ChosenSpec['spec'],
-  { state, volumes }: { readonly state: StackState | null; readonly volumes: ReclaimedData['volumes'] },
-): Promise<ChosenSpec['spec']> {
-  const nodes = state?.description?.nodes.slice(0, wanted.nodes) ?? [];
-  const endsResize = request.resize !== undefined && wanted.resize === undefined;
-  const own = Object.fromEntries(nodes.map(({ name, volumeId }) => [name, volumeId]));
-  const existing = await describeDataVolumes(session.clients, { ...own, ...volumes });
-  return {
-    ...fitToVolumes(
-      wanted,
-      existing,
-      request.volumes ?? (session.release.source === 'definition' ? 'kept' : 'modified'),
-    ),
-    // Keeps the existing IAM role's name, because renaming would replace the role and running instances would lose it.
-    roleName: state?.role ?? regionalRole(wanted),
-    ...(Object.keys(volumes).length === 0 ? {} : { adopt: volumes }),
-    ...(endsResize && { forget: [...findSurplusVolumes(state, wanted.nodes).keys()] }),
-  };
-}
-
 /** The leftover resources that a creation would find, and the CIDR block that it would use. */
 function foundLines(
   kept: ReclaimedData & { readonly remove: readonly Resource[] },
@@ -279,20 +247,4 @@ function foundLines(
   }
   const block = `block: ${cidr}${isOpen && kept.block === null ? ', or another block that is free at creation' : ''}`;
   return [...left, ...reclaimedLines(kept), block];
-}
-
-/** Refuses a node count that would leave out a node whose data volume exists, because the other members still count that node as a voter. */
-function refuseStrays(
-  spec: ChosenSpec['spec'],
-  volumes: Readonly<Record<string, string>>,
-  hints: CommandHints,
-): void {
-  const names = new Set(planAddresses(spec).nodes.map(({ name }) => name));
-  const strays = Object.keys(volumes).filter((node) => !names.has(node));
-  if (strays.length === 0) return;
-  throw CommandFailed.of(
-    'extra-volumes',
-    4,
-    `Data volumes exist for ${strays.join(', ')}, which a cluster of ${String(spec.nodes)} does not have: set ${nameSetting('nodes', hints)} to 5.`,
-  );
 }

@@ -44,6 +44,20 @@ test('an image whose backup has an unreadable expiry time stays', () => {
   expect(removed([{ ...image('ami-1', 'tested', 1), keepUntil: 'soon' }], [], 0)).toEqual([]);
 });
 
+test('a revoked image stays while a pin or a backup needs it, but not because of a doubt', () => {
+  const images = [
+    image('ami-1', 'revoked', 1),
+    image('ami-2', 'revoked', 2),
+    { ...image('ami-3', 'revoked', 3), keepUntil: '2030-02-01T00:00:00.000Z' },
+  ];
+  const standings = new Map([
+    ['ami-1', { kind: 'unjudged', because: '' }],
+    ['ami-2', { kind: 'needed', because: '' }],
+  ] as const);
+  const verdicts = decidePrune(images, { inUse: new Set(), keep: 0, standings });
+  expect(verdicts.map(({ verdict }) => verdict)).toEqual(['keep', 'keep', 'remove']);
+});
+
 test('outside its project, the images of a defined cluster stay unless they are revoked', () => {
   const images = [image('ami-1', 'tested', 1), image('ami-2', 'revoked', 2)];
   const tagged = images.map((one) => ({ ...one, builtFor: ['orders'] }));

@@ -13,9 +13,9 @@ export interface PruneVerdict {
   readonly because: string;
 }
 
-/** An image's standing according to a project's lock files and records: it must be kept, or a newer image has replaced it in these clusters. */
+/** An image's standing according to a project's lock files and records: it is needed, that cannot be judged, or a newer image has replaced it in these clusters. */
 export type ImageStanding =
-  | { readonly kind: 'kept'; readonly because: string }
+  | { readonly kind: 'needed' | 'unjudged'; readonly because: string }
   | { readonly kind: 'superseded'; readonly clusters: readonly string[] };
 
 /** The standings of the images of an account and region, according to a project with cluster definitions. */
@@ -49,12 +49,12 @@ export function decidePrune(images: readonly CatalogueImage[], facts: PruneFacts
     .sort((one, other) => countsFrom(other).localeCompare(countsFrom(one)))
     .map((image) => {
       const standing = facts.standings?.get(image.imageId);
-      const held = findHolder(image, facts);
+      const held = findHolder(image, facts) ?? findNeed(image, standing, facts.now ?? 0);
       if (held !== null) return { image, verdict: 'keep', because: held };
-      // No command can launch a revoked image, so it is of no use to a pin, a rollback or a backup.
+      // A revocation settles any doubt, because no command of any project can launch the image.
       if (image.status === 'revoked') return { image, verdict: 'remove', because: 'revoked and not in use' };
-      const needed = findNeed(image, standing, facts.now ?? 0);
-      if (needed !== null) return { image, verdict: 'keep', because: needed };
+      const doubt = findDoubt(image, standing);
+      if (doubt !== null) return { image, verdict: 'keep', because: doubt };
       const group =
         standing?.kind === 'superseded' ? standing.clusters.join(' and ') : `${image.name} ${image.version}`;
       const rank = (seen.get(group) ?? 0) + 1;
@@ -66,7 +66,7 @@ export function decidePrune(images: readonly CatalogueImage[], facts: PruneFacts
     });
 }
 
-/** The reason to keep an image even if it is revoked, or null. */
+/** The reason to keep an image that EC2 and the image's status give, or null. */
 function findHolder({ imageId, status }: CatalogueImage, { inUse, sharing }: PruneFacts): string | null {
   if (inUse.has(imageId)) return 'in use';
   if (status === 'released') return 'released';
@@ -76,13 +76,22 @@ function findHolder({ imageId, status }: CatalogueImage, { inUse, sharing }: Pru
   return shared === 'unknown' ? 'cannot be judged: EC2 does not report whether it is shared' : null;
 }
 
-/** The reason to keep an image unless it is revoked, or null. */
-function findNeed(image: CatalogueImage, standing: ImageStanding | undefined, now: number): string | null {
-  const { keepUntil, builtFor } = image;
-  if (standing?.kind === 'kept') return standing.because;
+/** The reason why a pin, a rollback or a backup needs an image, or null. */
+function findNeed(
+  { keepUntil }: CatalogueImage,
+  standing: ImageStanding | undefined,
+  now: number,
+): string | null {
+  if (standing?.kind === 'needed') return standing.because;
   // Safety rule: an unreadable time has not passed.
-  if (keepUntil !== undefined && !(Date.parse(keepUntil) <= now))
-    return `a backup needs it until ${keepUntil}`;
+  return keepUntil === undefined || Date.parse(keepUntil) <= now
+    ? null
+    : `a backup needs it until ${keepUntil}`;
+}
+
+/** The reason why it is unknown whether an image is needed, or null. */
+function findDoubt({ builtFor }: CatalogueImage, standing: ImageStanding | undefined): string | null {
+  if (standing?.kind === 'unjudged') return standing.because;
   if (standing === undefined && builtFor !== undefined)
     return `cannot be judged outside the project that defines ${builtFor.join(' and ')}`;
   return null;

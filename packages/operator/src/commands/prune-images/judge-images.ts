@@ -41,12 +41,12 @@ export function judgeImages(
   return new Map(
     images.flatMap((image): (readonly [string, ImageStanding])[] => {
       const need = facts.needs.find(({ imageId }) => isImageOrCopy(image, imageId));
-      if (need !== undefined) return [[image.imageId, { kind: 'kept', because: need.because }]];
+      if (need !== undefined) return [[image.imageId, { kind: 'needed', because: need.because }]];
       const clusters = listOwners(image, facts);
       if (clusters.length === 0) return [];
       const [doubt] = clusters.flatMap((name) => findDoubt(image, name, images, facts) ?? []);
       if (doubt === undefined) return [[image.imageId, { kind: 'superseded', clusters }]];
-      return [[image.imageId, { kind: 'kept', because: `cannot be judged: ${doubt}` }]];
+      return [[image.imageId, { kind: 'unjudged', because: `cannot be judged: ${doubt}` }]];
     }),
   );
 }

@@ -110,8 +110,9 @@ test('a killed upgrade is resumed by the same command, with new instances, the s
   expect(killed.code).toBeNull();
   // The upgrade must not warn about manually changed instance settings that a replacement would lose, because there are none.
   expect(killed.said).not.toContain(phrases.settingLost);
-  const status = await lab.type([v2, 'status', '--json']);
+  const status = await lab.type([v2, 'status', '--json', '--check']);
   expect(JSON.parse(status.data)).toMatchObject({ run: { intent: 'upgrade' }, phase: { kind: 'running' } });
+  expect([status.code, status.said]).toEqual([3, expect.stringContaining('critical (run-abandoned)')]);
   const end = await lab.type([v2, 'upgrade', '--events']);
   expect(end.code, end.said).toBe(0);
   await expectUpgradeEvents(eventsOf(end));

@@ -2,7 +2,7 @@
 # This example passes `terraform validate`. It has never been run on AWS.
 terraform {
   required_providers {
-    aws = { source = "hashicorp/aws", version = ">= 5.100" }
+    aws = { source = "hashicorp/aws", version = "5.100.0" }
   }
 }
 

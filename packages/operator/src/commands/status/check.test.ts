@@ -3,6 +3,10 @@ import { expect, test, vi } from 'vitest';
 import * as copies from '../../backup/copy-status.js';
 import { createCluster, problem } from '../../testing/troubled-cluster.js';
 import type { SimulatedOperator } from '../../testing/simulated-operator.js';
+import { simulateAdoption } from '../../testing/simulated-adoption.js';
+import { callAdopted } from '../../testing/simulated-callers.js';
+import { execute } from '../execute.js';
+import { statusCommand } from './index.js';
 import { type JudgedStatus, judgeStatus } from './judge-status.js';
 
 /** Creates a healthy cluster, whose production needs no backup. */
@@ -38,6 +42,16 @@ test.each<Breakage>(['terminated', 'stopped', 'service-stopped', 'frozen'])(
     expect(await check(operator)).toEqual(['critical', `critical member-unhealthy ${node}`]);
   },
 );
+
+test('an adopted cluster is checked too', async () => {
+  const world = await simulateAdoption();
+  const readStatus = async () => (await execute(statusCommand, {}, callAdopted(world))).result;
+  expect(await readStatus()).toMatchObject({ verdict: 'healthy', findings: [] });
+  breakNode(world.scenario, 'kv-2', 'service-stopped');
+  world.scenario.world.time.pass(60_000);
+  const findings = [{ kind: 'member-unhealthy', subject: 'kv-2' }];
+  expect(await readStatus()).toMatchObject({ verdict: 'critical', findings });
+});
 
 test('a cluster that this machine cannot reach is unknown, unless EC2 shows a failure', async () => {
   const {

@@ -75,7 +75,12 @@ export type { PolicyDocument } from './permissions/policy-document.js';
 export { gossipKeyName } from './ssm/gossip-key.js';
 export { publishOutputs } from './ssm/outputs.js';
 export { backupKeyFolder, type ParameterFolders, parameterFolders } from './ssm/parameter-folders.js';
-export { type BackupContent, type BackupManifest, BackupStore } from './backup/backup-store.js';
+export {
+  type BackupContent,
+  type BackupManifest,
+  BackupStore,
+  nameBackupKey,
+} from './backup/backup-store.js';
 export { grantArchiveRead, revokeArchiveRead } from './backup/archive-grant.js';
 export { keepImageUntil } from './backup/keep-image.js';
 export { type AcceptedPlan, readAcceptedPlans } from './backup/accepted-plans.js';

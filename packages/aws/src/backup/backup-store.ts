@@ -90,6 +90,11 @@ interface NewBackup {
   readonly record: unknown;
 }
 
+/** The name of the secret with a backup's key. Pure. */
+export function nameBackupKey(id: string): string {
+  return `key-${id}`;
+}
+
 /** The backups of one cluster: encrypted objects in the state bucket, and one AES-256-GCM key for each backup in SSM. */
 export class BackupStore {
   readonly #s3: Clients['s3'];
@@ -186,7 +191,7 @@ export class BackupStore {
   async delete(id: string): Promise<void> {
     const { bucket, prefix } = this.#objects.place;
     await removeObject(this.#s3, { bucket, key: `${prefix}${id}/manifest.json` });
-    await this.#keys.delete([`key-${id}`]);
+    await this.#keys.delete([nameBackupKey(id)]);
     await removeObjects(this.#s3, { bucket, prefix: `${prefix}${id}/` });
   }
 
@@ -195,7 +200,7 @@ export class BackupStore {
     if ((await this.#objects.read(`${id}/manifest.json`)) !== null)
       throw new Error(`The backup ${id} already exists.`);
     await this.#put(key, `${id}/secrets`, Buffer.from(JSON.stringify([...saved])));
-    await this.#keys.replace(`key-${id}`, key.toString('base64'));
+    await this.#keys.replace(nameBackupKey(id), key.toString('base64'));
     const sent = createHash('sha256');
     for (const part of partsOf(manifest)) {
       const bytes = await read(part);
@@ -215,7 +220,7 @@ export class BackupStore {
   }
 
   async #readKey(id: string): Promise<Buffer> {
-    return Buffer.from((await this.#keys.read([`key-${id}`])).get(`key-${id}`) ?? '', 'base64');
+    return Buffer.from((await this.#keys.read([nameBackupKey(id)])).get(nameBackupKey(id)) ?? '', 'base64');
   }
 
   async #open(manifest: BackupManifest) {

@@ -1,6 +1,5 @@
 import {
   type BackupManifest,
-  findImage,
   poll,
   removeResource,
   startSnapshotCopy,
@@ -16,6 +15,7 @@ import {
   copyArchiveKey,
   copyLogins,
   deleteObsoleteCopies,
+  hasImage,
   listBackupSnapshots,
   readInventory,
 } from './stored-copies.js';
@@ -210,13 +210,13 @@ class CopyRun {
   }
 }
 
-/** An image cannot be copied out of a region that is gone, so the destination needs it beforehand. */
-async function warnOfMissingImage({ clients, release, destination, hints, say }: CopySession): Promise<void> {
-  const found = await findImage(clients.ec2Reads, release.image).catch((error: unknown) => {
+async function warnOfMissingImage(target: CopySession): Promise<void> {
+  const { destination, hints, say } = target;
+  const found = await hasImage(target).catch((error: unknown) => {
     say(`warning: cannot check whether ${destination} has the cluster's image: ${errorMessage(error)}`);
     return null;
   });
-  if (found?.kind === 'none')
+  if (found === false)
     say(
       `warning: ${destination} lacks the cluster's image, which a restore there needs. To copy it: ${hints.within(destination).other('build').text}`,
     );

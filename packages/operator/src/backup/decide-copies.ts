@@ -96,6 +96,13 @@ export function describeCopy(
   return { ...manifest, data: { ...data, snapshot }, ...(manifest.volumes && { volumes }) };
 }
 
+/** Whether each EBS snapshot of a backup is listed as completed. Pure. */
+export function hasAllSnapshots(manifest: BackupManifest, listed: readonly VolumeSnapshot[]): boolean {
+  return Object.values(snapshotsByNode(manifest)).every((id) =>
+    listed.some((one) => one.id === id && one.state === 'completed'),
+  );
+}
+
 function snapshotsByNode({ data, volumes }: BackupManifest): Readonly<Record<string, string>> {
   return volumes ?? (data.kind === 'volume' ? { [data.node]: data.snapshot } : {});
 }

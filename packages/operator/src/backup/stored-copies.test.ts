@@ -1,5 +1,5 @@
 import { PutObjectCommand } from '@aws-sdk/client-s3';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { backupCommand } from '../commands/backup/index.js';
 import type { Place } from '../definition/places.js';
 import { readRevokedLogins, recordLoginEvent } from '../provisioned/logins/login-journal.js';
@@ -12,6 +12,7 @@ import { manageAccess, runCommand } from '../testing/run-commands.js';
 import { SecondRegion } from '../testing/second-region.js';
 import { findSource } from './choose-backup.js';
 import { readCopyStatus } from './copy-status.js';
+import { deleteBackups } from './stored-backups.js';
 
 const folder = 'moult/prod/consul';
 const yes = () => Promise.resolve(true);
@@ -26,6 +27,19 @@ test('access end copies its revocation at once', async () => {
   await cluster.issue('orders');
   await manageAccess(region.session, { does: 'end', name: 'orders' }, yes);
   expect(await readRevokedLogins(region.own, 'prod')).toEqual(['orders.1']);
+});
+
+test('access issue copies the revocation of an earlier login at once', async () => {
+  const cluster = new LoginCluster();
+  const region = new SecondRegion(cluster);
+  const issue = cluster.access.issue.bind(cluster.access);
+  vi.spyOn(cluster.access, 'issue').mockImplementation(async (context, wanted) => {
+    await context.recordRevocation?.(['earlier']);
+    return issue(context, wanted);
+  });
+  const wanted = { name: 'orders', prefix: null, days: 90 };
+  await manageAccess(region.session, { does: 'issue', wanted, folder: undefined, delivery: 'result' }, yes);
+  expect(await readRevokedLogins(region.own, 'prod')).toEqual(['earlier']);
 });
 
 test('revocations are copied once, and outlive the journal of the source', async () => {
@@ -70,6 +84,39 @@ test('the status counts only complete copies, by the age of their data', async (
   expect(await read()).toMatchObject({ newest: { ageSeconds: 93_600 }, isOverdue: false, pending: 0 });
   account.now = new Date(account.now.getTime() + 1);
   expect(await read()).toMatchObject({ isOverdue: true });
+});
+
+test.each(['snapshots', 'parameters'] as const)(
+  'a copy whose %s are deleted does not count',
+  async (part) => {
+    const region = new SecondRegion(await createWithBackup());
+    await region.copy();
+    await region.copy();
+    region[part].clear();
+    expect(await readCopyStatus({ ...region.session, maxBackupAge: '26h' })).toMatchObject({
+      newest: null,
+      isOverdue: true,
+      damaged: await region.listIds(),
+    });
+  },
+);
+
+test('the status says whether the destination has the image', async () => {
+  const region = new SecondRegion(new BackupAccount());
+  expect(await readCopyStatus(region.session)).toMatchObject({ hasImage: true });
+  const none = { Images: [] } as never;
+  vi.spyOn(region.own.clients.ec2Reads, 'send').mockResolvedValue(none);
+  expect(await readCopyStatus(region.session)).toMatchObject({ hasImage: false });
+});
+
+test('a copy that has outlived its original can be deleted', async () => {
+  const region = new SecondRegion(await createWithBackup());
+  await region.copy();
+  await region.copy();
+  const [id = ''] = await region.listIds();
+  await deleteBackups(region.session, [id]);
+  await runCommand(backupCommand, region.session, { what: ['delete', id] });
+  expect([await region.listIds(), region.snapshots.size, region.parameters.size]).toEqual([[], 0, 0]);
 });
 
 test('copies that cannot be read are not reported as missing', async () => {

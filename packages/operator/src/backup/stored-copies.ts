@@ -1,4 +1,6 @@
 import {
+  type BackupManifest,
+  findImage,
   listVolumeSnapshots,
   removeResource,
   S3LoginJournal,
@@ -29,6 +31,19 @@ export async function readInventory(session: AccountSession, target: CopySession
 export async function listBackupSnapshots(session: AccountSession): Promise<readonly VolumeSnapshot[]> {
   if (session.release.service.backup?.method !== 'volume') return [];
   return listVolumeSnapshots(session.clients.ec2Reads, clusterId(session));
+}
+
+/** An image cannot be copied out of a region that is gone, so the destination needs the cluster's image beforehand. */
+export async function hasImage({ clients, release }: CopySession): Promise<boolean> {
+  return (await findImage(clients.ec2Reads, release.image)).kind !== 'none';
+}
+
+/** Finds a copy, which may have outlived its original. Undefined if there is none, or if backups are not copied. */
+export async function findCopy(session: AccountSession, id: string): Promise<BackupManifest | undefined> {
+  const destination = chooseDestination(session);
+  if (destination === null) return undefined;
+  using target = await openDestination(session, destination, 'read');
+  return (await backupsOf(target).list()).complete.find((one) => one.id === id);
 }
 
 /** Deletes the expired and the abandoned copies, and the snapshots that no copy needs. Call it under the copy lease. */

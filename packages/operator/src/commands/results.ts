@@ -86,6 +86,9 @@ export interface ClusterStatus {
         readonly destination: string;
         readonly newest: { readonly id: string; readonly at: string; readonly ageSeconds: number } | null;
         readonly isOverdue: boolean;
+        /** The IDs of newer copies that have lost their key or a snapshot. */
+        readonly damaged: readonly string[];
+        readonly hasImage: boolean;
         /** Null without `pointInTimeRecovery`. */
         readonly isArchiveReplicated: boolean | null;
       };

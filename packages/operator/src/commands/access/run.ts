@@ -101,8 +101,10 @@ async function issue(
   if (!isAsked) await admitSession(session, 'grant-access');
   const give = async (): Promise<AccessIssued> => {
     const application = wanted.name;
-    const recordRevocation = (logins: readonly string[]): Promise<void> =>
-      recordLoginEvent(session, { kind: 'revoked', application, logins });
+    const recordRevocation = async (logins: readonly string[]): Promise<void> => {
+      await recordLoginEvent(session, { kind: 'revoked', application, logins });
+      if (logins.length > 0) await copyRevocations(session);
+    };
     const lostGrant = await readLostGrant(session, application);
     const issued = await given.issue(
       { ...place, recordRevocation },

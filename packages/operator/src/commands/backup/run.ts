@@ -7,7 +7,7 @@ import { defaultKeepDays, storedLine } from '../../backup/backup.js';
 import { copyBackups, copyWaitMs } from '../../backup/copy-backups.js';
 import { chooseDestination } from '../../backup/copy-destination.js';
 import { explainOtherPlace } from '../../backup/other-place.js';
-import { deleteWithCopy } from '../../backup/stored-copies.js';
+import { deleteWithCopy, findCopy } from '../../backup/stored-copies.js';
 import { takeBackup } from '../../backup/take-backup.js';
 import { readRunningStack } from '../../backup/cluster-state.js';
 import { openSsh, withBorrowedSsh } from '../../provisioned/rollout/open-ssh.js';
@@ -131,7 +131,9 @@ async function list(session: AccountSession, environment: string): Promise<Backu
 }
 
 async function remove(session: CommandSession, id: string, confirm: Confirm): Promise<void> {
-  const found = await findBackup(session, { environment: session.config.environment, id });
+  const found =
+    (await findCopy(session, id)) ??
+    (await findBackup(session, { environment: session.config.environment, id }));
   const destination = chooseDestination(session);
   const copy = destination === null ? '' : `, and its copy in ${destination.environment}`;
   if (!(await confirm(`Delete the backup ${found.id} of ${clusterLabel(session.config)}${copy}?`)))

@@ -129,6 +129,8 @@ const archiving = (kind: string) => ({ archive: { problems: [{ kind, message: ''
 
 const newest = { id: '', at: '', ageSeconds: 0 };
 const copied = {
+  damaged: [],
+  hasImage: true,
   kind: 'read',
   destination: 'dr',
   newest,
@@ -149,6 +151,8 @@ test.each<[JudgedStatus, string]>([
   [{ copies: copied }, 'healthy'],
   [{ copies: { ...copied, isOverdue: true } }, 'critical'],
   [{ copies: { ...copied, newest: null } }, 'warning'],
+  [{ copies: { ...copied, damaged: ['20270102-030405'] } }, 'warning'],
+  [{ copies: { ...copied, hasImage: false } }, 'warning'],
   [{ copies: { ...copied, isArchiveReplicated: false } }, 'warning'],
   [{ backup: null }, 'unknown'],
   [{ certificates: null }, 'unknown'],

@@ -120,7 +120,7 @@ export function judgeCopies({ copies }: Pick<JudgedStatus, 'copies'>): readonly 
     const message = `The copies in ${subject} cannot be read: ${copies.because}`;
     return [{ kind: 'copies-unreadable', severity: 'unknown', subject, message }];
   }
-  const { newest, isOverdue, isArchiveReplicated } = copies;
+  const { newest, isOverdue, damaged, hasImage, isArchiveReplicated } = copies;
   const findings: StatusFinding[] = [];
   if (isOverdue || newest === null) {
     const message =
@@ -128,6 +128,14 @@ export function judgeCopies({ copies }: Pick<JudgedStatus, 'copies'>): readonly 
         ? `${subject} has no complete copy of a backup.`
         : `The newest copy in ${subject} is from ${newest.at}.`;
     findings.push({ kind: 'copy-overdue', severity: isOverdue ? 'critical' : 'warning', subject, message });
+  }
+  if (damaged.length > 0) {
+    const message = `These copies in ${subject} have lost their key or a snapshot: ${damaged.join(', ')}. Take another backup.`;
+    findings.push({ kind: 'copy-damaged', severity: 'warning', subject, message });
+  }
+  if (!hasImage) {
+    const message = `${subject} lacks the cluster's image, which a restore there needs. Run build for ${subject}.`;
+    findings.push({ kind: 'copy-image-missing', severity: 'warning', subject, message });
   }
   if (isArchiveReplicated === false) {
     const message = `The WAL archive is not replicated to ${subject}, so only whole backups can be restored there.`;

@@ -145,6 +145,10 @@ export class PrunedAccount implements BuildCloud {
           .reverse(),
       }),
       DescribeVolumesCommand: { Volumes: volumes },
+      CreateTagsCommand: ({ Resources: [imageId = ''], Tags }: { Resources: string[]; Tags: Tag[] }) => {
+        this.region(name).retag(imageId, (tags) => ({ ...tags, ...tagRecord(Tags) }));
+        return {};
+      },
       DeregisterImageCommand: ({ ImageId }: Request) => ({ Return: images.delete(ImageId) }),
       DeleteSnapshotCommand: {},
       DescribeImageAttributeCommand: {},

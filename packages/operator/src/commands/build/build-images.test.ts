@@ -149,7 +149,11 @@ describe('another region', () => {
     await project.build(cloud, 'staging');
     const copy: Image = { ImageId: 'ami-000000ff', State: 'pending' };
     cloud.images.set('ami-000000ff', copy);
-    cloud.tag('ami-000000ff', { 'moult:copy-of': original, 'moult:status': 'tested' });
+    cloud.tag('ami-000000ff', {
+      'moult:copy-of': original,
+      'moult:status': 'tested',
+      'moult:built-for:orders': 'true',
+    });
     const resumed = project.build(cloud, 'prod');
     await expect.poll(() => cloud.queried).toContain(copy.ImageId);
     copy.State = 'available';

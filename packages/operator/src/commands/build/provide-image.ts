@@ -19,7 +19,8 @@ import { requireKeyIn } from './recipes.js';
  * @throws {CommandFailed} (4) if the original or the copy is missing or revoked.
  */
 export async function provideImage(context: BuildContext, request: CopyRequest): Promise<void> {
-  const { cluster, pinned, tags } = request;
+  const { cluster, pinned } = request;
+  const tags = { ...request.tags };
   const { region } = locationOf(cluster);
   const ec2 = await context.ec2(region);
   let image = await requireUsableOriginal(context, request);
@@ -27,6 +28,8 @@ export async function provideImage(context: BuildContext, request: CopyRequest):
     requireKeyIn(cluster, region);
     image = await ensureCopy(context, ec2, request);
     requireTested(image, cluster);
+    // Safety rule: another project may have made the copy, and its `image prune` keeps it only if the copy names this cluster too.
+    tags[`${tagKeys.builtFor}${cluster.definition.name}`] = 'true';
   }
   await addTags(ec2, image, tags).catch((error: unknown) => {
     if (!(error instanceof Error && error.name === 'UnauthorizedOperation')) throw error;

@@ -183,3 +183,18 @@ describe('a backup keeps its image', () => {
     },
   );
 });
+
+test('a copy stays if another project has reused it', async () => {
+  const [orders, billing, account] = [await buildProject(), await buildProject(), new PrunedAccount()];
+  const environments = { prod: { region: 'eu-north-1' }, dr: { region: 'ap-south-1' } };
+  await orders.define({ environments });
+  await billing.define({ name: 'billing', environments });
+  await orders.build(account);
+  const [imageId = ''] = account.region('eu-north-1').images.keys();
+  const [copy = ''] = account.region('ap-south-1').images.keys();
+  const bake = () => Promise.resolve({ imageId, base: { imageId: 'ami-00000000', name: 'debian-12' } });
+  await billing.build({ account: account.account, ec2: account.ec2, bake });
+  for (let count = 0; count < 3; count += 1) await orders.build(account, undefined, { refresh: true });
+  await account.prune(orders, 'ap-south-1');
+  expect([...account.region('ap-south-1').images.keys()]).toContain(copy);
+});

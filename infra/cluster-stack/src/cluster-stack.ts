@@ -111,7 +111,7 @@ export class ClusterStack extends TerraformStack {
       vpcId: network.vpcId,
       operatorCidr: spec.operatorCidr,
       peerPorts: spec.peerPorts ?? consulPeerPorts,
-      monitoringPorts: spec.monitoringPorts ?? [],
+      monitoringPorts: omitClientRules(spec),
       isIsolated: isolation !== undefined,
     });
     if (isolation === undefined) return members;
@@ -185,4 +185,17 @@ function choicesOf(spec: ClusterSpec): Pick<ClusterDescription, 'choices'> {
   const { choices, instanceType, keyPair, operatorCidr, dataVolumeGiB } = spec;
   if (choices === undefined) return {};
   return { choices: { ...choices, instanceType, keyPair, operatorCidr, dataVolumeGiB } };
+}
+
+/** The monitoring ports without the sources that already reach them as clients, because EC2 rejects a duplicate rule. */
+function omitClientRules({ monitoringPorts = [], clients }: ClusterSpec): typeof monitoringPorts {
+  return monitoringPorts.map(({ port, protocol, from }) => {
+    const isClientPort =
+      clients?.ports.some((one) => one.port === port && one.protocol === protocol) === true;
+    return {
+      port,
+      protocol,
+      from: isClientPort ? from.filter((source) => !clients.from.includes(source)) : from,
+    };
+  });
 }

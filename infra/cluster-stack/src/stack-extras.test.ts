@@ -39,6 +39,21 @@ test('a monitoring port gets one rule for each source, and a policy is attached 
   expect(values(resources['aws_iam_role_policy_attachment'])).toMatchObject([{ policy_arn: policyArn }]);
 });
 
+test('a source that is both a client and monitoring gets one rule for the client port', async () => {
+  const [port, from] = [{ port: 5432, protocol: 'tcp' as const }, ['10.9.0.0/16']];
+  const { resources } = await synthesise({
+    ...spec,
+    clients: { ports: [{ name: 'client', ...port }], from },
+    monitoringPorts: [
+      { ...port, from },
+      { ...port, port: 8008, from },
+    ],
+  });
+  const rules = Object.values(resources['aws_vpc_security_group_ingress_rule'] ?? {});
+  const ports = rules.filter((rule) => rule['cidr_ipv4'] === from[0]).map((rule) => rule['to_port']);
+  expect(ports.toSorted()).toEqual([5432, 8008]);
+});
+
 test.each([
   [{ volumeType: 'gp3' }, { type: 'gp3', iops: 3000 }],
   [

@@ -75,13 +75,23 @@ test('the certificates on the API ports of an adopted cluster are checked for ex
     now: () => now,
   } as unknown as MemberReach;
   const nodes = [node('etcd-1'), node('etcd-2')];
-  const shown = await readShownCertificates(adoptable.etcd.adoption, nodes, reach, connectionOf(reach));
+  const { shown, unread } = await readShownCertificates(
+    adoptable.etcd.adoption,
+    nodes,
+    reach,
+    connectionOf(reach),
+  );
   const [said, ...more] = expiryLines(shown, now);
   expect(said).toContain(
     `Certificates expire on 2027-01-22, in 11 days: etcd-1 (port ${String(port)}). Members and clients reject expired certificates`,
   );
   expect(more).toEqual([]);
-  expect(findUnreadCertificates(nodes, shown)).toMatchObject([{ severity: 'unknown', subject: 'etcd-2' }]);
+  // The peer ports of neither member can be listed, but only the first one answers.
+  const members = [
+    { node: 'etcd-1', answer: { kind: 'answered' } },
+    { node: 'etcd-2', answer: { kind: 'silent' } },
+  ] as never;
+  expect(findUnreadCertificates(members, unread)).toMatchObject([{ severity: 'unknown', subject: 'etcd-1' }]);
 });
 
 test('certificates are reported from 60 days before their expiry, grouped by day', () => {

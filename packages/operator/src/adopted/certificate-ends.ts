@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import type { Duplex } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
-import { dateText } from '@moult/rolling-upgrade/internal';
+import { dateText, type ObservedMember } from '@moult/rolling-upgrade/internal';
 import type { AdoptionSupport, CertificatePort, ClientTls, ClusterConnection } from '@moult/service';
 import type { StatusFinding } from '../messages/status-finding.js';
 import type { MemberReach } from './cluster/member-reach.js';
@@ -30,38 +30,44 @@ export function describeExpiry(
   return { name, expires: new Date(ends).toISOString(), daysLeft: Math.floor((ends - now) / dayMs) };
 }
 
-/**
- * The findings about members that answer on a TLS port whose certificate could not be read. A member that does not answer has a finding of
- * its own. Pure.
- */
+/** The certificates that the members present, and the nodes of which one could not be read. */
+export interface ShownCertificates {
+  readonly shown: readonly Shown[];
+  readonly unread: readonly string[];
+}
+
+/** The findings about unread certificates. A member that does not answer has a finding of its own. Pure. */
 export function findUnreadCertificates(
-  answering: readonly Pick<MemberNode, 'api' | 'name'>[],
-  shown: readonly Shown[],
+  members: readonly ObservedMember[],
+  unread: readonly string[],
 ): readonly StatusFinding[] {
-  return answering
-    .filter(
-      ({ name, api }) =>
-        api.scheme === 'https' && !shown.some(({ node, port }) => node === name && port === api.port),
-    )
-    .map(({ name }) => ({
+  return members
+    .filter(({ node, answer }) => answer.kind === 'answered' && unread.includes(node))
+    .map(({ node }) => ({
       kind: 'certificates-unreadable',
       severity: 'unknown',
-      subject: name,
-      message: `The certificate of ${name} cannot be read.`,
+      subject: node,
+      message: `A certificate of ${node} cannot be read.`,
     }));
 }
 
-/** Reads the certificates that the members present. Unreachable ports are skipped. */
+/** Reads the certificates that the members present. Never rejects. */
 export async function readShownCertificates(
   adoption: AdoptionSupport,
   nodes: readonly Pick<MemberNode, 'address' | 'api' | 'name'>[],
   reach: MemberReach,
   connection: ClusterConnection,
-): Promise<readonly Shown[]> {
+): Promise<ShownCertificates> {
+  const unread = new Set<string>();
+  const skip = (node: string, error: unknown): readonly never[] => {
+    if (!isRejectedHandshake(error)) unread.add(node);
+    return [];
+  };
   const served = await Promise.all(
     nodes.map(async (node) => {
       const { scheme, host, port } = node.api;
-      const others = (await adoption.certificatePorts?.(connection, node).catch(() => [])) ?? [];
+      const listed = adoption.certificatePorts?.(connection, node);
+      const others = (await listed?.catch((error: unknown) => skip(node.name, error))) ?? [];
       const ports: readonly CertificatePort[] = scheme === 'https' ? [{ host, port }, ...others] : others;
       return ports.map((one) => ({ ...one, node: node.name }));
     }),
@@ -71,12 +77,17 @@ export async function readShownCertificates(
       try {
         const stream = await (await reach.forward(node, { host, port }))();
         return [{ node, port, ends: await readCertificateExpiry(stream, reach.access.tls, opening) }];
-      } catch {
-        return [];
+      } catch (error) {
+        return skip(node, error);
       }
     }),
   );
-  return shown.flat();
+  return { shown: shown.flat(), unread: [...unread] };
+}
+
+/** With TLS 1.2, a port that accepts only the certificates of peers ends the handshake with an alert. No operator could change that. */
+function isRejectedHandshake(error: unknown): boolean {
+  return error instanceof Error && 'code' in error && /^ERR_SSL_.*ALERT/.test(String(error.code));
 }
 
 /** When the certificate on a connection expires, in milliseconds since the epoch. Rejects if there is none. */

@@ -49,7 +49,7 @@ export async function describeMembers(session: AdoptedSession, progress: Progres
   ])
     account.say(line);
   account.say(formatNodeHints(account.hints));
-  const shown = (await session.opened.certificates?.()) ?? [];
+  const { shown, unread } = (await session.opened.certificates?.()) ?? { shown: [], unread: [] };
   const described: object = {
     cluster,
     members,
@@ -62,15 +62,9 @@ export async function describeMembers(session: AdoptedSession, progress: Progres
   };
   return {
     ...described,
-    findings: [...listMemberFindings(seen), ...findUnreadCertificates(listAnswering(cluster, seen), shown)],
+    findings: [...listMemberFindings(seen), ...findUnreadCertificates(members, unread)],
     ...adviseOnAdopted(account.hints, progress, seen),
   };
-}
-
-function listAnswering({ nodes }: AdoptedSession['cluster'], { service }: Observation): typeof nodes {
-  return nodes.filter(({ name }) =>
-    service.members.some(({ node, answer }) => node === name && answer.kind === 'answered'),
-  );
 }
 
 function describeFailure(

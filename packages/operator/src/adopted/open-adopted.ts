@@ -34,7 +34,7 @@ import type { DamageTable } from '../rollout/damaging-version.js';
 import { provideSnapshotKey } from '../rollout/snapshot-key.js';
 import type { RoleNames } from '../messages/role-names.js';
 import type { Account } from './cluster/account.js';
-import { expiryLines, readShownCertificates, type Shown } from './certificate-ends.js';
+import { expiryLines, readShownCertificates, type ShownCertificates } from './certificate-ends.js';
 import { openMachineSessions } from './machine-sessions.js';
 import { readMemberAccess } from './cluster/member-access.js';
 import { connectionOf, memberObserver, type MemberReach } from './cluster/member-reach.js';
@@ -62,7 +62,7 @@ export interface AdoptedConnection extends AsyncDisposable {
   /** The test writes for the plan with this hash, if the service has the capability `markerWrites`. */
   readonly markerWrites?: (plan: string) => MarkerWrites | undefined;
   /** Reads the certificates that the members present, once. */
-  readonly certificates?: () => Promise<readonly Shown[]>;
+  readonly certificates?: () => Promise<ShownCertificates>;
   /** SSH sessions to the cluster's instances. */
   readonly sessions: RootSshPool;
   /** Tunnels to an address as seen from a node's own machine. */
@@ -107,7 +107,7 @@ export async function openAdopted(account: Account, cluster: AdoptedCluster): Pr
   // Certificate expiry is checked only once, however often a plan observes the members, and never during a run.
   const certificates = memoize(() => readShownCertificates(adoption, nodes, reach, connection));
   const observe: typeof members.look = async (...query) => {
-    const [seen, shown] = await Promise.all([members.look(...query), certificates()]);
+    const [seen, { shown }] = await Promise.all([members.look(...query), certificates()]);
     const more = expiryLines(shown, now());
     return more.length === 0 ? seen : { ...seen, cautions: [...(seen.cautions ?? []), ...more] };
   };

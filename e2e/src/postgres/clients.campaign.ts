@@ -65,10 +65,9 @@ async function startPgbouncer(): Promise<void> {
   const guide = await readFile(join(root, 'docs/guides/find-the-primary.md'), 'utf8');
   const [, settings = ''] = /^```ini\n(.+?)^```/ms.exec(guide) ?? [];
   const { username, password } = new URL(await readIssued('proxy-uri'));
-  await upload(
-    '/etc/pgbouncer/pgbouncer.ini',
-    settings.replace('db.example.com', proxy).replaceAll('billing', 'shop'),
-  );
+  const own = settings.replace('db.example.com', proxy).replaceAll('billing', 'shop');
+  const wrong = '[databases]\nwrong = host=other.example.test dbname=shop';
+  await upload('/etc/pgbouncer/pgbouncer.ini', own.replace('[databases]', wrong));
   await upload('/etc/pgbouncer/userlist.txt', `"${username}" "${password}"\n`);
   await upload('pooled-uri', `postgresql://${username}:${password}@127.0.0.1:6432/shop`);
   await run('cp ca.pem /etc/pgbouncer; systemctl start pgbouncer');
@@ -93,13 +92,13 @@ async function expectWrites(): Promise<void> {
   }
 }
 
-test('a new name replaces each node once and keeps the CA, and an unchanged definition changes nothing', async () => {
+test('a new name replaces each node and keeps the CA, and an unchanged definition changes nothing', async () => {
   const readAuthority = async () => (await lab.secrets().read(['client-ca'])).get('client-ca');
-  const [authority, before] = [await readAuthority(), await lab.instancesByNode()];
+  const [authority, before] = [await readAuthority(), await lab.instances()];
   await team.edit('"network":{', `"network":{ certificateNames: ['DB.example.test.'],`);
   await team.moult('apply dev --yes');
-  const after = await lab.instancesByNode();
-  for (const node of ['postgres-1', 'postgres-2', 'postgres-3']) expect(after[node]).not.toBe(before[node]);
+  const after = await lab.instances();
+  expect(after.filter((id) => !before.includes(id))).toHaveLength(3);
   const changes = lab.changes();
   expect(await team.moult('apply dev --yes')).toContain('nothing to do');
   expect(lab.changes()).toEqual(changes);
@@ -126,6 +125,12 @@ test('every client writes with verified TLS, and a wrong name is rejected', asyn
   expect(await run('timeout 5 node write.mjs wrong wrong-uri 2>&1 || :')).toMatch(
     /^Hostname.IP does not match/,
   );
+  await run(
+    `mkdir wrong; cp ca.pem Write.java wrong; sed -E 's#//[^/]+/#//other.example.test/#' jdbc-url >wrong/jdbc-url`,
+  );
+  expect(await run(`cd wrong; timeout 15 ${clients.jdbc} 2>&1 || :`)).toContain('could not be verified');
+  await run(`timeout 5 psql -Xw "$(sed 's#/shop$#/wrong#' pooled-uri)" -c select || :`);
+  expect(await run('journalctl -u pgbouncer -o cat')).toContain('not present in server certificate');
 });
 
 test('every client keeps writing through a switchover', async () => {

@@ -18,7 +18,7 @@ export const withoutMachines: readonly string[] = [
   'e2e/src/own-cluster/prune-images.',
   'e2e/src/own-cluster/workflow-steps.',
   'e2e/src/monitoring/alert-rules.',
-  'e2e/src/postgres/load-balancer.',
+  'e2e/src/own-cluster/load-balancer.',
   'e2e/src/publishers/',
   'tools/src/released/documented-names.',
   'packages/moult/',

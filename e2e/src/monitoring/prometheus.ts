@@ -37,6 +37,8 @@ const answer = z.object({
   data: z.object({ result: z.array(z.object({ metric: z.object({ node: z.string() }) })) }),
 });
 
+const targets = z.object({ data: z.object({ activeTargets: z.array(z.object({ lastError: z.string() })) }) });
+
 /** Starts a Prometheus server on a loopback address. Disposal stops it. */
 export async function startPrometheus(configuration: string, address: string) {
   const folder = await unpackPrometheus();
@@ -53,6 +55,11 @@ export async function startPrometheus(configuration: string, address: string) {
       const response = await fetch(`http://${address}/api/v1/query?query=${encodeURIComponent(query)}`);
       const { result } = answer.parse(await response.json()).data;
       return result.map(({ metric }) => metric.node).toSorted();
+    },
+    /** The error of each target's last scrape, or an empty text. */
+    listErrors: async (): Promise<readonly string[]> => {
+      const response = await fetch(`http://${address}/api/v1/targets`);
+      return targets.parse(await response.json()).data.activeTargets.map(({ lastError }) => lastError);
     },
     [Symbol.asyncDispose]: async (): Promise<void> => {
       server.kill();

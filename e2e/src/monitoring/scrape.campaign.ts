@@ -57,7 +57,8 @@ async function expectScrapeAndAlert(team: TeamFolder, lab: Laboratory, metric: s
   await using prometheus = await startPrometheus(await writeConfiguration(team, lab), '127.0.126.1:9090');
   const nodes = [1, 2, 3].map((number) => `${name}-${String(number)}`);
   const selector = `group by (node) (${metric}{environment="dev",cluster="${name}"})`;
-  await expect.poll(() => prometheus.listNodes(selector), slowly).toEqual(nodes);
+  const observe = async () => [await prometheus.listNodes(selector), await prometheus.listErrors()];
+  await expect.poll(observe, { ...slowly, timeout: 60_000 }).toEqual([nodes, ['', '', '']]);
   const listAlerted = () => prometheus.listNodes('ALERTS{alertname="MoultMemberDown",alertstate="firing"}');
   expect(await listAlerted()).toEqual([]);
   await lab.root(`${name}-2`, `systemctl stop ${name}`);

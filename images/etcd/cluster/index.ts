@@ -56,6 +56,9 @@ const reserved: readonly ReservedSettings[] = [
   },
 ];
 
+/** This listener has no authentication, and serves only metrics and health. Its port is closed unless `monitoring.ports` opens it. */
+const metricsListener = { 'listen-metrics-urls': 'http://0.0.0.0:2381' };
+
 /** The newest Debian package that is not newer than the version, preferably of the same minor version. */
 function fallbackFor(version: string): keyof typeof debianEtcd {
   if (version.startsWith('3.4.')) return '3.4.23';
@@ -131,6 +134,11 @@ export const images: ServiceImages = {
       etcd: version,
       standIn: fallbackFor(version),
     });
-    return clusterImage(recipe, request, { folder: recipeFolder(import.meta.dirname), arm64 });
+    const settings = { ...request.settings, ...metricsListener };
+    return clusterImage(
+      recipe,
+      { ...request, settings },
+      { folder: recipeFolder(import.meta.dirname), arm64 },
+    );
   },
 };

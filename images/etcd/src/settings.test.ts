@@ -9,25 +9,19 @@ import { images } from '../cluster/index.js';
 const request = (version: string, settings: Record<string, unknown>) =>
   ({ version, settings, architecture: 'x86_64' }) as const;
 
-function apply(generated: object, settings: object): Record<string, unknown> {
+function merge(generated: object, settings: object): unknown {
   const folder = mkdtempSync(join(tmpdir(), 'settings-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFileSync(join(folder, 'config.json'), JSON.stringify(generated));
   writeFileSync(join(folder, 'settings.json'), JSON.stringify(settings));
   const script = readFileSync(join(import.meta.dirname, '../cluster/apply-settings'), 'utf8');
   execFileSync('sh', ['-c', script.replaceAll(/\/run\/etcd|\/usr\/lib\/moult/g, folder)]);
-  return JSON.parse(readFileSync(join(folder, 'config.json'), 'utf8')) as Record<string, unknown>;
+  return JSON.parse(readFileSync(join(folder, 'config.json'), 'utf8'));
 }
 
-const merge = (generated: object, settings: object) => ({
-  ...apply(generated, settings),
-  'listen-metrics-urls': undefined,
-});
-
-test('metrics are served on all addresses, for the sources of monitoring.ports', () => {
-  expect(apply({ 'listen-metrics-urls': 'http://127.0.0.1:2381' }, {})).toEqual({
-    'listen-metrics-urls': 'http://0.0.0.0:2381',
-  });
+test('an image without settings serves metrics on all addresses', () => {
+  const { parameters } = images.image(request('3.5.30', {}));
+  expect(parameters?.['SETTINGS']).toBe('{"listen-metrics-urls":"http://0.0.0.0:2381"}');
 });
 
 test("the user's feature gates are added to the corruption check", () => {

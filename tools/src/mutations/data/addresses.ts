@@ -66,7 +66,7 @@ export const addressInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'applyStack passes the kept data',
-        file: operator.applyStack,
+        file: 'packages/operator/src/provisioned/stack/fit-spec.ts',
         find: 'kept ?? undefined',
         put: 'undefined',
         test: [operator.keptDataTest, 'reuses kept volumes'],

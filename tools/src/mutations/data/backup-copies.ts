@@ -105,8 +105,14 @@ export const backupCopyInvariants: readonly DataInvariant[] = [
       records(
         'a revocation is copied at once',
         'commands/access/run',
-        ['await copyRevocations(session)', 'void 0'],
+        ["'enable') await copyRevocations(session)", "'enable') void 0"],
         'access end copies',
+      ),
+      records(
+        'the check counts only intact copies',
+        'backup/copy-status',
+        ['hasAllSnapshots(copy, snapshots) &&'],
+        'are deleted does not count',
       ),
     ],
   },

@@ -89,7 +89,7 @@ export const prunedImageInvariants: readonly DataInvariant[] = [
       {
         rule: 'prune keeps what the project needs',
         file: prune,
-        find: "if (standing?.kind === 'kept') return standing.because;",
+        find: "if (standing?.kind === 'needed') return standing.because;",
         put: '',
         test: [projectTest, 'except the current one, that of a rollback'],
       },

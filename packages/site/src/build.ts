@@ -42,7 +42,7 @@ export async function buildSite({ root, site, files, packages }: SiteOptions): P
     disableSources: true,
     hideGenerator: true,
     searchInDocuments: true,
-    highlightLanguages: ['bash', 'hcl', 'javascript', 'json', 'python', 'sql', 'typescript', 'yaml'],
+    highlightLanguages: ['bash', 'hcl', 'ini', 'javascript', 'json', 'python', 'sql', 'typescript', 'yaml'],
     // TypeDoc adds no heading, because each Markdown page starts with its own.
     headings: { readme: false, document: false },
     navigation: { includeGroups: true, includeFolders: false },

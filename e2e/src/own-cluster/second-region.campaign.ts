@@ -1,9 +1,11 @@
 import { createHash, randomBytes } from 'node:crypto';
+import { DescribeSnapshotsCommand } from '@aws-sdk/client-ec2';
 import { DeleteBucketCommand } from '@aws-sdk/client-s3';
 import { ClusterSecrets, listVolumeSnapshots, removeObjects, removeResource } from '@moult/aws/internal';
 import { builtInServices } from '@moult/cli/internal';
 import { connectToEtcd } from '@moult/etcd-probe/internal';
 import { expectReason, imageStore, Laboratory, listDenials, takeBlock } from '@moult/laboratory';
+import type { CallRecord } from '@moult/local-cloud/internal';
 import { clusterValues } from '@moult/operator/internal';
 import { connectToPostgres } from '@moult/postgres-probe/internal';
 import { expect, test } from 'vitest';
@@ -68,6 +70,15 @@ async function addDestination({ team, far }: Regions): Promise<void> {
   team.variables = variables;
 }
 
+/** IAM authorizes a copy by the tags of its original, which only the source's cloud knows. */
+async function addOriginalTags(home: Laboratory, call: CallRecord): Promise<CallRecord> {
+  const id = call.parameters['SourceSnapshotId'];
+  if (id === undefined) return call;
+  const { Snapshots } = await home.clients.ec2.send(new DescribeSnapshotsCommand({ SnapshotIds: [id] }));
+  const tags = (Snapshots?.[0]?.Tags ?? []).map(({ Key = '', Value = '' }) => [Key, Value] as const);
+  return { ...call, resourceTags: { [id]: Object.fromEntries(tags) } };
+}
+
 /** Runs `moult` in a region, and expects that the policies for that command allow its calls in the destination. */
 async function runAudited({ team, home, far }: Regions, lab: Laboratory, line: string): Promise<string> {
   const policies = (await team.readPolicies(line)) ?? [];
@@ -80,7 +91,8 @@ async function runAudited({ team, home, far }: Regions, lab: Laboratory, line: s
   process.stdout.write(said);
   const calls = far.cloud.calls().filter(({ caller }) => caller.accessKeyId === key['AWS_ACCESS_KEY_ID']);
   expect(calls).not.toEqual([]);
-  expect(listDenials(calls, far.cloud, () => policies)).toEqual([]);
+  const complete = await Promise.all(calls.map((call) => addOriginalTags(home, call)));
+  expect(listDenials(complete, far.cloud, () => policies)).toEqual([]);
   return said;
 }
 

@@ -19,6 +19,7 @@ import { port, secretNames } from '../client/connect.js';
 import { keyStore } from '../client/keys.js';
 import { acknowledged, type Login, majority } from '../client/member.js';
 import { connectToPrimary } from '../client/primary.js';
+import { ensureMonitoringRole } from './monitoring-role.js';
 import { newPassword } from './secrets.js';
 
 /** An operator-only secret `database-NAME` holds the name of that application's database, or {@link monitoringGrant}. */
@@ -37,7 +38,7 @@ async function createApplicationUser(
     pwd: login.password,
     roles: [
       database === monitoringGrant
-        ? { role: 'clusterMonitor', db: 'admin' }
+        ? await ensureMonitoringRole(connection)
         : { role: 'readWrite', db: database },
     ],
     mechanisms: ['SCRAM-SHA-256'],
@@ -123,9 +124,7 @@ function isUsable(database: string): boolean {
 
 function grantOf(name: string, database: string): AccessGrant {
   const may =
-    database === monitoringGrant
-      ? 'read statistics and settings, with the role clusterMonitor'
-      : `read and write the database ${database}`;
+    database === monitoringGrant ? 'read statistics and settings' : `read and write the database ${database}`;
   return { name, may, ends: null };
 }
 

@@ -102,12 +102,14 @@ describe('a new replica set of five', () => {
     if (issued.kind !== 'issued') throw new Error(issued.because);
     await using client = new MongoClient(issued.files['uri'] ?? '', { ca: issued.files['ca.pem'] ?? '' });
     expect((await client.db('admin').command({ replSetGetStatus: 1 }))['members']).toHaveLength(5);
+    expect(await client.db('admin').command({ getDiagnosticData: 1 })).toMatchObject({ ok: 1 });
     for (const [database, collection] of [
       ['billing', 'invoices'],
       ['local', 'oplog.rs'],
     ] as const)
       await expect(client.db(database).collection(collection).findOne()).rejects.toMatchObject({ code: 13 });
     await expect(client.db().collection('more').insertOne({})).rejects.toMatchObject({ code: 13 });
+    expect((await access.issue(context, { name: 'exporter', prefix: null, days: 90 })).kind).toBe('issued');
   });
 
   it('can be adopted, unless a member is outside the instances', async () => {

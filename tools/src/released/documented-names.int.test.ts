@@ -32,7 +32,8 @@ let pages: readonly SourceFile[];
 
 async function readFiles(cwd: string, patterns: readonly string[]): Promise<readonly SourceFile[]> {
   const files = [];
-  for (const path of await glob(patterns, { cwd }))
+  // The order of a glob's results varies between runs.
+  for (const path of (await glob(patterns, { cwd })).toSorted())
     files.push({ path, text: await readFile(join(cwd, path), 'utf8') });
   return files;
 }

@@ -15,10 +15,13 @@ import { runOn } from './testing/shells.js';
 const { v1, v2 } = scripts.consul;
 
 type Entry = Awaited<ReturnType<S3Journal['read']>>[number];
-/** Steps that replace root volumes, convert data, change members or send described calls: Consul's upgrades take none. */
+/** Steps that replace root volumes, restart in place, convert data, change members or send described calls: Consul's upgrades take none. */
 type OtherStep =
   | `${string}-member`
   | 'finish-resize'
+  | 'run-script'
+  | 'reboot'
+  | 'finish-restart'
   | `${'before' | 'after'}-${string}`
   | 'undo-calls'
   | 'snapshot-root'

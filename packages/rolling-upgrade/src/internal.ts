@@ -94,7 +94,7 @@ export type { CheckPoint, PlannedCheck } from './model/check.js';
 export type { Outcome } from './perform/outcome.js';
 export type { RunEnd, RunEvent, StopSignal } from './perform/events.js';
 export type { Call } from './perform/call.js';
-export type { Attachments, Clock, EffectOf, Observer, Guests, Machines } from './perform/ports.js';
+export type { Attachments, Clock, EffectOf, Observer, Guests, Machines, Restarts } from './perform/ports.js';
 export { dataLossOf } from './plan/data-loss.js';
 export { type NodeTarget, nodeTargetSchema } from './model/node-targets.js';
 export type { Diagnosis } from './plan/diagnosis.js';
@@ -110,3 +110,5 @@ export {
   listFailures,
   type MemberFailure,
 } from './model/failures.js';
+export type { ObservedUnits, RestartOptions } from './model/in-place.js';
+export { keepsInstances } from './model/release.js';

@@ -50,6 +50,9 @@ const steps: Readonly<Record<Exclude<StepName, DataStep | RootStep>, string>> = 
   'start-service': 'starts the service',
   prove: 'waits until the node has caught up and stays healthy',
   'retire-old': 'terminates the old instance',
+  'run-script': 'runs the script of `restart --run`',
+  reboot: 'reboots the instance, and waits for its boot',
+  'finish-restart': 'checks that a script has restarted no other member',
   'remove-unused': 'terminates unused instances after an abort',
   'restore-guard': "restores the service's settings",
 };

@@ -100,7 +100,14 @@ function summarizeSettings(
   });
   const unsafe = findings
     .filter(({ severity }) => severity === 'unsafe')
-    .map(({ node, setting, value, because }) => ({ node, setting, value, because }));
+    .map(({ node, setting, value, because }) => ({
+      node,
+      setting,
+      value,
+      because,
+      // Only a server that starts without its data bootstraps, and only a restart applies the correction.
+      ...(setting === 'bootstrap' && { endangers: 'replacement' as const }),
+    }));
   const timeouts = servers.flatMap((self) => electionTimeoutMsOf(self) ?? []);
   return {
     unsafe,

@@ -26,6 +26,10 @@ const warning = (setting: string, value: unknown, because: string): Omit<Finding
   because,
 });
 
+/** A running server keeps the value with which it has started, so editing its file lifts no refusal. */
+const restartByHand =
+  'then restart each server once by hand, and wait until consul operator raft list-peers shows it as a voter before the next';
+
 /** A server that leaves the cluster on SIGTERM loses its vote, so the peer set would shrink with every replaced node. */
 export const leaveOnTerminate: LintRule = ({ self }) => {
   const value = settingOf(self, 'LeaveOnTerm');
@@ -33,7 +37,7 @@ export const leaveOnTerminate: LintRule = ({ self }) => {
   return unsafe(
     'leave_on_terminate',
     value,
-    'a server stopped by SIGTERM leaves the cluster and loses its vote',
+    `a server stopped by SIGTERM leaves the cluster and loses its vote. Set it to false; ${restartByHand}`,
   );
 };
 
@@ -44,7 +48,7 @@ export const skipLeaveOnInterrupt: LintRule = ({ self }) => {
   return unsafe(
     'skip_leave_on_interrupt',
     value,
-    'a server stopped by SIGINT leaves the cluster and loses its vote',
+    `a server stopped by SIGINT leaves the cluster and loses its vote. Set it to true; ${restartByHand}`,
   );
 };
 

@@ -1,4 +1,4 @@
-import { type Plan, quorumOf, secondsText } from '@moult/rolling-upgrade/internal';
+import { keepsInstances, type Plan, quorumOf, secondsText } from '@moult/rolling-upgrade/internal';
 import type { BeforeAfter, NodeRow } from '../model/node-row.js';
 import type { ObservedQuorum } from '../model/quorum.js';
 import type { Check } from '../model/verdict.js';
@@ -60,7 +60,7 @@ function both({ before, after }: BeforeAfter): boolean {
 }
 
 function instances(plan: Plan, rows: readonly NodeRow[]): readonly Check[] {
-  if (plan.strategy === 'replace-root-volume' || plan.resize !== undefined)
+  if (keepsInstances(plan) || plan.resize !== undefined)
     return keptCheck('every node kept its instance', rows, ({ instance }) => instance);
   const moved = new Set(plan.moves.map(({ node }) => node));
   const observed = rows.filter(({ node, instance }) => moved.has(node) && both(instance));
@@ -76,10 +76,15 @@ function instances(plan: Plan, rows: readonly NodeRow[]): readonly Check[] {
   return [{ name, held: unseen.length === 0 ? 'yes' : 'undecided', evidence }];
 }
 
-function versions({ serviceVersion, service }: Plan, rows: readonly NodeRow[]): readonly Check[] {
+function versions(
+  { serviceVersion, service, strategy, inPlace, moves }: Plan,
+  all: readonly NodeRow[],
+): readonly Check[] {
+  if (strategy === 'restart' && inPlace?.expectsVersion !== true) return [];
+  const rows = all.filter(({ node }) => strategy !== 'restart' || moves.some((move) => move.node === node));
   const told = rows.filter(({ version }) => version.after !== null);
   if (told.length === 0) return [];
-  const name = `every member reports ${service.name} ${serviceVersion}`;
+  const name = `every ${rows.length < all.length ? 'restarted ' : ''}member reports ${service.name} ${serviceVersion}`;
   const other = rows.filter(({ version }) => version.after !== null && version.after !== serviceVersion);
   if (other.length > 0) {
     const evidence = other.map(({ node, version }) => `${node} reports ${version.after ?? '?'}`).join('; ');

@@ -12,6 +12,7 @@ const moves: Readonly<Record<string, string>> = {
   'snapshot-volume': 'snapshot',
   'attach-volume': 'attach',
   'mount-volume': 'mount',
+  'run-script': 'script',
 };
 
 /** The label of a lane segment. */

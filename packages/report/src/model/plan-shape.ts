@@ -15,8 +15,8 @@ interface PlannedMove {
 export interface PlanShape {
   /** The plan's identity, SHA-256 in hex. */
   readonly hash: string;
-  readonly intent: 'create' | 'upgrade' | 'heal' | 'scale' | 'rollback';
-  readonly strategy: 'swap' | 'replace' | 'replace-root-volume';
+  readonly intent: 'create' | 'upgrade' | 'heal' | 'scale' | 'rollback' | 'restart';
+  readonly strategy: 'swap' | 'replace' | 'replace-root-volume' | 'restart';
   readonly service: string;
   readonly serviceVersion: string;
   readonly nodes: number;
@@ -30,8 +30,8 @@ export interface PlanShape {
 /** Validates a {@link PlanShape}. */
 export const planShapeSchema: z.ZodType<PlanShape> = z.strictObject({
   hash: z.string(),
-  intent: z.enum(['create', 'upgrade', 'heal', 'scale', 'rollback']),
-  strategy: z.enum(['swap', 'replace', 'replace-root-volume']),
+  intent: z.enum(['create', 'upgrade', 'heal', 'scale', 'rollback', 'restart']),
+  strategy: z.enum(['swap', 'replace', 'replace-root-volume', 'restart']),
   service: z.string(),
   serviceVersion: z.string(),
   nodes: z.int().positive(),

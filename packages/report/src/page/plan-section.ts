@@ -21,11 +21,12 @@ export function planSection({ plan }: RunReport): Section {
     id: 'plan',
     title: 'Plan',
     content: [
-      html`<p>
-        Plan <code title="${plan.hash}">${short(plan.hash)}</code>: ${describeIntent(plan.intent)} to
-        ${plan.service} ${plan.serviceVersion} by ${plan.strategy}.
-      </p>`,
-      table({ caption: 'Order of replacement, with reasons', head, rows }),
+      html`<p>Plan <code title="${plan.hash}">${short(plan.hash)}</code>: ${describeGoal(plan)}.</p>`,
+      table({
+        caption: `Order of ${plan.strategy === 'restart' ? 'restart' : 'replacement'}, with reasons`,
+        head,
+        rows,
+      }),
       ...plan.skipped.map(({ node, because }) => html`<p>${node} was skipped: ${because}.</p>`),
       ...plan.cautions.map((caution) => html`<p class="caution">Caution: ${caution}</p>`),
       html`<details>
@@ -38,6 +39,11 @@ export function planSection({ plan }: RunReport): Section {
       </details>`,
     ],
   };
+}
+
+function describeGoal({ intent, service, serviceVersion, strategy }: RunReport['plan']): string {
+  if (strategy === 'restart') return `restart of ${service} ${serviceVersion} in place`;
+  return `${describeIntent(intent)} to ${service} ${serviceVersion} by ${strategy}`;
 }
 
 function settingOf(name: string, value: string | number): string {

@@ -30,9 +30,9 @@ import {
   aheadUntil,
   backTo,
   closingSteps,
+  listNodeSteps,
   openingSteps,
   returningSteps,
-  strategies,
 } from './strategies.js';
 
 /** A node (or the cluster) that may make progress now, and a step that it may take. `step` is null once all its steps have passed. */
@@ -206,7 +206,9 @@ function whole(situation: Situation, move: Move): readonly Active[] {
     return inTurn(situation, move, move.change === 'join' ? joiningSteps : leavingSteps, 'now');
   const isLaunched = subjectOf(situation.progress, move.node).steps.launch !== undefined;
   // Under `replace-root-volume`, a node has a launch step only if it lost its instance. Its new instance already runs the new image.
-  const steps = strategies[strategy === 'replace-root-volume' && isLaunched ? 'swap' : strategy];
+  const steps = listNodeSteps(
+    strategy === 'replace-root-volume' && isLaunched ? { strategy: 'swap' } : situation.plan,
+  );
   return inTurn(
     situation,
     move,
@@ -216,7 +218,7 @@ function whole(situation: Situation, move: Move): readonly Active[] {
 }
 
 function until(situation: Situation, move: Move, end: StepName): readonly Active[] {
-  const steps = situation.plan.resize === undefined ? strategies[situation.plan.strategy] : joiningSteps;
+  const steps = situation.plan.resize === undefined ? listNodeSteps(situation.plan) : joiningSteps;
   return inTurn(
     situation,
     move,

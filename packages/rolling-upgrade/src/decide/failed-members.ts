@@ -1,4 +1,4 @@
-import { hasPassed, subjectOf } from '../journal/progress.js';
+import { isFinished, subjectOf } from '../journal/progress.js';
 import type { Verdict } from '../journal/verdict.js';
 import { findFailure, findServiceFailure, type MemberFailure } from '../model/failures.js';
 import type { GateName } from '../model/gate-name.js';
@@ -6,6 +6,7 @@ import { answerOf, isHealthyVoter } from '../model/health.js';
 import { byNode } from '../model/index-of.js';
 import type { MemberProblem } from '../model/problem.js';
 import { quorumOf } from '../model/quorum.js';
+import { keepsInstances } from '../model/release.js';
 import type { StepName, Subject } from '../model/step-name.js';
 import { isUnlisted } from '../plan/situation.js';
 import { hasLeader, isDescribed } from '../plan/traits.js';
@@ -45,22 +46,22 @@ export function listFailedMembers(situation: Situation): readonly MemberFailure[
 
 /** Whether a node whose instance the run keeps has lost it. Then none of that node's steps can pass. */
 function isMachineLost({ plan }: Run, { kind }: MemberFailure): boolean {
-  return plan.strategy === 'replace-root-volume' && kind.startsWith('instance-');
+  return keepsInstances(plan) && kind.startsWith('instance-');
 }
 
 function findNodeFailure({ plan, progress, observation }: Situation, node: string): MemberFailure | null {
   const { stage } = subjectOf(progress, node);
   const instance = (stage === 'before' ? null : replacementOf(progress, node)) ?? moveOf(plan, node).from;
-  const isAdoptedPeer = plan.strategy === 'replace-root-volume' && stage !== 'out';
+  const isPeerInPlace = keepsInstances(plan) && stage !== 'out';
   return (
-    findFailure(observation, node, instance) ?? (isAdoptedPeer ? findServiceFailure(observation, node) : null)
+    findFailure(observation, node, instance) ?? (isPeerInPlace ? findServiceFailure(observation, node) : null)
   );
 }
 
 /** The run launches a terminated replacement again. While a rebuilt member copies the data, its peers may still report its old state. */
 function isCuredByRun({ plan, progress, observation }: Situation, { node, kind }: MemberFailure): boolean {
   const { stage, steps } = subjectOf(progress, node);
-  if (stage === 'before' || hasPassed(progress, node, 'retire-old')) return false;
+  if (stage === 'before' || isFinished(subjectOf(progress, node))) return false;
   const { phase } = progress;
   // An abort after a halt finishes no node.
   if (phase.kind === 'aborting' && phase.after !== null) return false;

@@ -5,7 +5,7 @@ import { hasLeader } from '../plan/traits.js';
 import { isBaking, launchesAhead } from './launch-ahead.js';
 import { nodesInHand } from './site.js';
 
-/** The nodes whose instances an observation queries: those in progress, with three exceptions. */
+/** The nodes whose instances an observation queries: those in progress, with some exceptions. */
 export function listQueriedNodes(progress: Progress, last?: Observation): ReadonlySet<string> {
   const { plan, phase } = progress;
   const begun = nodesInHand(progress);
@@ -13,6 +13,7 @@ export function listQueriedNodes(progress: Progress, last?: Observation): Readon
   if (plan?.strategy === 'replace-root-volume') return begun.union(new Set(listSilentNodes(last)));
   if (plan === null || plan.forms === 'yes' || phase.kind !== 'running') return begun;
   if (isAboutToStop(plan, progress)) return new Set(plan.nodes.map(({ name }) => name));
+  if (plan.strategy === 'restart') return begun.union(new Set(listSilentNodes(last)));
   return begun.difference(new Set(listBootingAhead(plan, progress)));
 }
 

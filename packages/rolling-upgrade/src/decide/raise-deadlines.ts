@@ -1,7 +1,7 @@
 import { type Deadlines, deadlinesSchema } from '../model/settings.js';
 import { stepNames } from '../model/step-name.js';
 import { spanText } from '../model/time-text.js';
-import { findShortWindow, stepsWhileOut } from '../plan/catch-up.js';
+import { findShortWindow, listStepsWhileOut } from '../plan/catch-up.js';
 import { describeRefusal } from '../plan/refusal.js';
 import { deadlineOf } from './deadline.js';
 import type { Situation } from './site.js';
@@ -26,12 +26,12 @@ export function findCatchUpRisk(
   { plan, progress, observation }: Situation,
   raised: Deadlines,
 ): string | null {
-  const { strategy, settings } = plan;
-  if (!stepsWhileOut[strategy].some((step) => step in raised)) return null;
+  const { settings } = plan;
+  if (!listStepsWhileOut(plan).some((step) => step in raised)) return null;
   if (observation.service.members.every(({ answer }) => answer.kind === 'silent'))
     return 'No member answers, so it is unknown how long one may be down and still catch up.';
   const deadlinesMs = { ...settings.deadlinesMs, ...progress.deadlinesMs, ...raised };
-  const release = { strategy, settings: { ...settings, deadlinesMs } };
+  const release = { ...plan, settings: { ...settings, deadlinesMs } };
   const [refusal] = findShortWindow({ intent: 'upgrade', release, observation });
   return refusal === undefined ? null : describeRefusal(refusal);
 }

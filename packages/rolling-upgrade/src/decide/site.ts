@@ -7,7 +7,7 @@ import type { NodeSpec } from '../model/release.js';
 import type { ObservationFocus } from '../model/service-call.js';
 import { defaultSettings } from '../model/settings.js';
 import { opening, type StepName, type Subject } from '../model/step-name.js';
-import { hasPassed, type Progress, subjectOf } from '../journal/progress.js';
+import { hasPassed, isFinished, type Progress, subjectOf } from '../journal/progress.js';
 import type { Effect, Result } from '../journal/effect.js';
 import type { Verdict } from '../journal/verdict.js';
 import type { Move, Plan } from '../plan/plan.js';
@@ -141,7 +141,7 @@ export function nodesOut(situation: Pick<Situation, 'plan' | 'progress'>): reado
 
 /** The nodes whose replacement is in progress. Only their instances are queried. */
 export function nodesInHand({ subjects }: Progress): ReadonlySet<string> {
-  const begun = Object.entries(subjects).filter(([, { steps }]) => steps['retire-old']?.kind !== 'passed');
+  const begun = Object.entries(subjects).filter(([, subject]) => !isFinished(subject));
   return new Set(begun.map(([subject]) => subject));
 }
 
@@ -156,6 +156,7 @@ const shownAhead = 2;
 function nodesToShow(progress: Progress, last?: Observation): readonly string[] | undefined {
   const { plan, subjects } = progress;
   if (plan === null || plan.forms === 'yes' || plan.conversion !== undefined) return undefined;
+  if (plan.inPlace?.script !== undefined) return undefined;
   if (plan.spares !== undefined && !hasPassed(progress, opening, 'remove-unused')) return undefined;
   const nodes = plan.moves.map(({ node }) => node);
   const inHand = nodesInHand(progress);
@@ -210,7 +211,7 @@ export function othersOf(here: NodeSite): readonly ObservedInstance[] {
 
 /** The node replacements that are not finished, in the plan's order. */
 export function unfinished(situation: Pick<Situation, 'plan' | 'progress'>): readonly Move[] {
-  return movesOf(situation).filter((move) => !hasPassed(situation.progress, move.node, 'retire-old'));
+  return movesOf(situation).filter((move) => !isFinished(subjectOf(situation.progress, move.node)));
 }
 
 /** The members that the cluster should have now. A joining node counts once its service is being started. */

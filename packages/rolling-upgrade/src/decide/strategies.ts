@@ -17,6 +17,7 @@ import {
   takeDownService,
 } from './steps/move-state.js';
 import { finishResize } from './steps/resize.js';
+import { listRestartSteps } from './steps/restart.js';
 import {
   completeSnapshot,
   mountInPlace,
@@ -34,7 +35,7 @@ import {
  * The steps that replace one node, by strategy. A new node takes the same steps; those with nothing to stop, detach or terminate pass
  * immediately.
  */
-export const strategies: Readonly<Record<StrategyName, readonly Step<NodeSite>[]>> = {
+const strategies: Readonly<Record<Exclude<StrategyName, 'restart'>, readonly Step<NodeSite>[]>> = {
   swap: [
     launch,
     testReplacement,
@@ -80,6 +81,14 @@ export const strategies: Readonly<Record<StrategyName, readonly Step<NodeSite>[]
     retireOldRoot,
   ],
 };
+
+/** The steps of one node under a strategy. */
+export function listNodeSteps({
+  strategy,
+  inPlace,
+}: Pick<Plan, 'inPlace' | 'strategy'>): readonly Step<NodeSite>[] {
+  return strategy === 'restart' ? listRestartSteps(inPlace) : strategies[strategy];
+}
 
 /**
  * Lets `step` start as soon as the step `after` has passed, in parallel with those in between. This saves seconds, because the address and

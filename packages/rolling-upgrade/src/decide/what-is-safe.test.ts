@@ -4,14 +4,14 @@ import { type StrategyName, strategyNames } from '../model/release.js';
 import type { StepName } from '../model/step-name.js';
 import { atStep, silence, type Writable } from '../test-support/at-step.js';
 import { nodeSite } from './site.js';
-import { strategies } from './strategies.js';
+import { listNodeSteps } from './strategies.js';
 import { unfenced } from './gates/fenced.js';
 import { whatIsSafe } from './what-is-safe.js';
 
 /** The safety notes of a halt at each step of the first node, one line per step. */
 async function saidAt(strategy: StrategyName): Promise<string> {
   const lines: string[] = [];
-  for (const { name } of strategies[strategy])
+  for (const { name } of listNodeSteps({ strategy }))
     lines.push(`${name}: ${(await said(strategy, name)).join(' ')}`);
   return `${lines.join('\n')}\n`;
 }

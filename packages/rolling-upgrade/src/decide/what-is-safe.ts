@@ -79,7 +79,8 @@ function ofNodes(situation: Situation, subject: Subject): readonly string[] {
     return [
       `No node is replaced, and ${node.volume} of ${node.name} is kept. An abort leaves the cluster at the size that it has reached.`,
     ];
-  return [...ofNode(situation, node, move), ...outToo];
+  const own = plan.strategy === 'restart' ? ofRestart(situation, subject) : ofNode(situation, node, move);
+  return [...own, ...outToo];
 }
 
 /** The note for a run that has no node out itself. Members may be down nevertheless. */
@@ -91,6 +92,21 @@ function describeOthers(situation: Situation): string {
   return down.length === 0
     ? 'No node is out.'
     : `The run has stopped no node. Not healthy: ${down.join(', ')}.`;
+}
+
+function ofRestart({ plan, progress, observation }: Situation, node: string): readonly string[] {
+  const { stage, steps } = subjectOf(progress, node);
+  if (stage === 'before') return [`${node} was not taken down.`];
+  const snapshot = steps['snapshot-volume'];
+  const all = snapshot?.kind === 'passed' ? snapshot.result['all'] : undefined;
+  return [
+    isHealthyVoter(observation, node, plan.settings.freshMs)
+      ? `${node} is ${healthyMember(plan.service)}; no other node is touched until the run continues.`
+      : `${node} is out; no other node is touched until it is back.`,
+    all === undefined
+      ? 'It keeps its instance and its volumes.'
+      : `The snapshots of its volumes from before the script are ${String(all)}.`,
+  ];
 }
 
 function ofNode(situation: Situation, node: NodeSpec, move: Move): readonly string[] {

@@ -75,6 +75,20 @@ export type Effect =
       readonly by: RootSource;
     }
   | { readonly kind: 'remove-root'; readonly volume: string }
+  /** Restarts the member's unit, unless that has happened since its start `start`. */
+  | { readonly kind: 'restart-unit'; readonly instance: string; readonly start: string }
+  /** Stops or starts the units of the member and its companions. The volumes stay mounted. */
+  | { readonly kind: 'stop-units'; readonly instance: string }
+  | { readonly kind: 'start-units'; readonly instance: string }
+  | { readonly kind: 'snapshot-instance'; readonly instance: string; readonly plan: string }
+  | {
+      readonly kind: 'run-script';
+      readonly instance: string;
+      readonly digest: string;
+      readonly version: string;
+    }
+  /** Reboots the instance, unless that has happened since its boot `boot`. */
+  | { readonly kind: 'reboot'; readonly instance: string; readonly boot: string }
   | { readonly kind: 'terminate'; readonly instance: string }
   | {
       readonly kind: 'convert-data';
@@ -167,6 +181,12 @@ export const effectSchema: z.ZodType<Effect> = z.discriminatedUnion('kind', [
     ]),
   }),
   z.strictObject({ kind: z.literal('remove-root'), volume: id }),
+  z.strictObject({ kind: z.literal('restart-unit'), instance: id, start: id }),
+  z.strictObject({ kind: z.literal('stop-units'), instance: id }),
+  z.strictObject({ kind: z.literal('start-units'), instance: id }),
+  z.strictObject({ kind: z.literal('snapshot-instance'), instance: id, plan: id }),
+  z.strictObject({ kind: z.literal('run-script'), instance: id, digest: id, version: id }),
+  z.strictObject({ kind: z.literal('reboot'), instance: id, boot: id }),
   z.strictObject({ kind: z.literal('terminate'), instance: id }),
   z.strictObject({
     kind: z.literal('convert-data'),

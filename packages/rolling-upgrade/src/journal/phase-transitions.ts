@@ -32,8 +32,9 @@ export function nextPhase(progress: Progress, fact: PhaseFact, entry: Entry): Pr
   };
 }
 
-function recordFix(halt: Halt, { at }: Entry): Pick<Progress, 'curedAt' | 'fixedAt'> {
-  return isMemberFailure(halt) ? { fixedAt: at, curedAt: at } : { fixedAt: at };
+function recordFix(halt: Halt, { at }: Entry): Pick<Progress, 'curedAt' | 'fixedAt' | 'fixedGates'> {
+  const fixedGates = halt.evidence.flatMap(({ kind, on }) => (kind === 'no' ? on : []));
+  return { fixedAt: at, fixedGates, ...(isMemberFailure(halt) && { curedAt: at }) };
 }
 
 /** Resets the attempt limits, because an operator who resumes has fixed the cause. */

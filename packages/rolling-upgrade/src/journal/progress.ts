@@ -72,6 +72,8 @@ export interface Progress {
   readonly resumedAt?: number;
   /** When an operator last resumed the run from a halt, having fixed its cause. Omitted if that never happened. */
   readonly fixedAt?: number;
+  /** The gates that had failed for good in that halt. */
+  readonly fixedGates?: readonly string[];
   /** When an operator last resumed the run from a halt at a failed member. Omitted if that never happened. */
   readonly curedAt?: number;
   /** How often the run was aborted. Omitted if it never was. */
@@ -115,4 +117,9 @@ export function attemptOf(subject: SubjectProgress, step: StepName): number {
 /** Whether a step of a subject has passed. */
 export function hasPassed(progress: Progress, subject: Subject, step: StepName): boolean {
   return subjectOf(progress, subject).steps[step]?.kind === 'passed';
+}
+
+/** Whether a node has passed the last step of its strategy. */
+export function isFinished({ steps }: SubjectProgress): boolean {
+  return (steps['retire-old'] ?? steps['finish-restart'])?.kind === 'passed';
 }

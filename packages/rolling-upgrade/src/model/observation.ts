@@ -7,6 +7,7 @@ import type { MountedVolume } from './mounted-volume.js';
 import type { MemberProblem, MissingPath } from './problem.js';
 import type { ObservedRoots } from './roots.js';
 import type { Downtime } from './downtime.js';
+import type { ObservedUnits } from './in-place.js';
 import type { StateAtRisk } from './state-at-risk.js';
 import type { UnsafeSetting } from './unsafe-setting.js';
 
@@ -22,6 +23,8 @@ export interface Observation {
   readonly cloud: ObservedCloud;
   readonly guests: readonly ObservedGuest[];
   readonly service: ObservedService;
+  /** Present only during a run of the strategy `restart`. */
+  readonly units?: readonly ObservedUnits[];
   /** The nodes whose instances, volumes and snapshots were queried. Omitted if all were. */
   readonly shown?: readonly string[];
   /** The measured round trip between the runner and the instances (ms). Omitted if unknown. */

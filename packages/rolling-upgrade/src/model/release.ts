@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { type RestartOptions, restartOptionsSchema } from './in-place.js';
 import { type Settings, settingsSchema } from './settings.js';
 
 /** A node: a durable identity (zone, data volume, service address) that outlives its instances. */
@@ -18,13 +19,18 @@ export interface Image {
 }
 
 /** Every strategy's name, for schemas. */
-export const strategyNames = ['swap', 'replace', 'replace-root-volume'] as const;
+export const strategyNames = ['swap', 'replace', 'replace-root-volume', 'restart'] as const;
 
 /**
  * How a node is replaced. `swap` boots the replacement first, `replace` stops the old instance first, and `replace-root-volume` keeps the
- * instance and replaces its root volume.
+ * instance and replaces its root volume. `restart` replaces nothing, and restarts the member in place.
  */
 export type StrategyName = (typeof strategyNames)[number];
+
+/** Whether a strategy leaves every node on its instance. Pure. */
+export function keepsInstances({ strategy }: { readonly strategy: StrategyName }): boolean {
+  return strategy === 'replace-root-volume' || strategy === 'restart';
+}
 
 /** The desired state of a cluster: its nodes, and the image, template version and service version that each must run. */
 export interface Release {
@@ -46,6 +52,8 @@ export interface Release {
   /** Why this image must not begin a conversion, without a full stop. An upgrade that needs one is refused, and a repair omits it. */
   readonly conversionBlocker?: string;
   readonly strategy: StrategyName;
+  /** Only for the strategy `restart`. */
+  readonly inPlace?: RestartOptions;
   /** An explicitly requested instance type. It overrides a type that an instance was manually resized to. */
   readonly instanceType?: string;
   readonly nodes: readonly NodeSpec[];
@@ -89,6 +97,7 @@ export const releaseSchema: z.ZodType<Release> = z.strictObject({
   convertsFrom: z.string().min(1).exactOptional(),
   conversionBlocker: z.string().min(1).exactOptional(),
   strategy: z.enum(strategyNames),
+  inPlace: restartOptionsSchema.exactOptional(),
   instanceType: z.string().min(1).exactOptional(),
   nodes: z
     .array(nodeSchema)

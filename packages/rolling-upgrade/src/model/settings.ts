@@ -63,6 +63,11 @@ const laterDeadlinesMs: Readonly<Record<LaterStep, number>> = {
   'replace-root': 10 * minute,
   // The first snapshot of a large volume copies all of it. The node is already serving again meanwhile.
   'complete-snapshot': 60 * minute,
+  // Installing packages takes a few minutes. The script keeps running after the deadline, and a resumed run reads its exit code.
+  'run-script': 30 * minute,
+  // A virtual machine reboots within a minute or two. Bare metal needs a higher deadline.
+  reboot: 10 * minute,
+  'finish-restart': 2 * minute,
   'check-data': 10 * minute,
   // Writes are unavailable meanwhile, but interrupting the conversion would cost more than waiting.
   'convert-data': 60 * minute,

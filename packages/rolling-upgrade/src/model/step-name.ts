@@ -23,6 +23,9 @@ const rootSteps = ['snapshot-root', 'replace-root', 'complete-snapshot'] as cons
 /** A step that only `replace-root-volume` takes. */
 export type RootStep = (typeof rootSteps)[number];
 
+/** The additional steps of `restart`. */
+const restartSteps = ['run-script', 'reboot', 'finish-restart'] as const;
+
 /** The cluster-wide steps that convert the data for another version. */
 const dataSteps = ['check-data', 'convert-data', 'copy-data', 'restore-data'] as const;
 
@@ -39,7 +42,13 @@ const memberSteps = [
 ] as const;
 
 /** A step that was added after the plan format was first published, so stored plans may lack its deadline. */
-export type LaterStep = RootStep | DataStep | CallPoint | 'undo-calls' | (typeof memberSteps)[number];
+export type LaterStep =
+  | RootStep
+  | DataStep
+  | CallPoint
+  | 'undo-calls'
+  | (typeof memberSteps)[number]
+  | (typeof restartSteps)[number];
 
 /** The steps that apply to the whole cluster. */
 const clusterSteps = ['set-guard', 'remove-unused', 'restore-guard'] as const;
@@ -52,6 +61,7 @@ export const stepNames: readonly StepName[] = [
   ...clusterSteps,
   ...nodeSteps,
   ...rootSteps,
+  ...restartSteps,
   ...dataSteps,
   ...memberSteps,
   ...callPoints,

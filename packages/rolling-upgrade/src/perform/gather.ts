@@ -5,16 +5,17 @@ import { markStalledMembers } from '../model/stalled-volumes.js';
 import type { Plan } from '../plan/plan.js';
 import type { ServiceDriver } from './service-driver.js';
 import type { RootsQuery } from '../model/roots.js';
-import type { Ports, Roots } from './ports.js';
+import type { Ports, Restarts, Roots } from './ports.js';
 
 /** The read-only ports that an observation needs. */
 export interface ObservationPorts extends Pick<Ports, 'addProblems' | 'clock' | 'eyes'> {
   readonly driver: Pick<ServiceDriver, 'look'>;
   readonly roots?: Pick<Roots, 'look'>;
+  readonly restarts?: Pick<Restarts, 'look'>;
 }
 
-/** The cluster to observe. The strategy determines whether root volumes are queried. */
-type ObservationTarget = Pick<Plan, 'cluster' | 'nodes'> & Partial<Pick<Plan, 'strategy'>>;
+/** The cluster to observe. The strategy determines whether root volumes or units are queried. */
+type ObservationTarget = Pick<Plan, 'cluster' | 'nodes'> & Partial<Pick<Plan, 'inPlace' | 'strategy'>>;
 
 /** The cloud resources to query, including replaced root volumes. The instances' current root volumes need not be listed. */
 interface CloudQuery extends Omit<RootsQuery, 'instances'> {
@@ -44,15 +45,14 @@ export async function gather(
     (seen) => isMajorityDown(members, seen),
     () => false,
   );
-  const [{ cloud, guests }, service] = await Promise.all([
+  const [seenMachines, service] = await Promise.all([
     machines,
     ports.driver.look(names, asked.focus, majorityDown).then(shareLists),
   ]);
   const roundTripMs = ports.eyes.roundTripMs?.() ?? 0;
   const seen = markStalledMembers({
     at,
-    cloud,
-    guests,
+    ...seenMachines,
     service: ports.addProblems?.(service) ?? service,
     ...(asked.nodes === undefined ? {} : { shown: asked.nodes }),
     ...(roundTripMs === 0 ? {} : { roundTripMs }),
@@ -85,7 +85,7 @@ async function observeCloudAndGuests(
   ports: ObservationPorts,
   plan: ObservationTarget,
   { inHand, asked }: { readonly inHand: ReadonlySet<string> | undefined; readonly asked: CloudQuery },
-): Promise<Pick<Observation, 'cloud' | 'guests'>> {
+): Promise<Pick<Observation, 'cloud' | 'guests' | 'units'>> {
   const { eyes } = ports;
   const { nodes, members: _, focus: __, ...askedOfRoots } = asked;
   const shown = nodes === undefined ? plan.nodes : plan.nodes.filter(({ name }) => nodes.includes(name));
@@ -93,6 +93,16 @@ async function observeCloudAndGuests(
   const cloud = await eyes.cloud(plan.cluster, volumes, nodes);
   const alive = cloud.instances.filter(({ state }) => state === 'running' || state === 'pending');
   const machines = alive.filter(({ node }) => inHand === undefined || inHand.has(node)).map(({ id }) => id);
+  if (plan.strategy === 'restart' && ports.restarts !== undefined) {
+    // A script may restart any member, so its plan needs the units of all.
+    const hasScript = plan.inPlace?.script !== undefined;
+    const withUnits = hasScript ? alive.map(({ id }) => id) : machines;
+    const [guests, units] = await Promise.all([
+      eyes.guests(machines),
+      ports.restarts.look(withUnits, hasScript),
+    ]);
+    return { cloud, guests, units };
+  }
   if (plan.strategy !== 'replace-root-volume' || ports.roots === undefined)
     return { cloud, guests: await eyes.guests(machines) };
   const roots = await ports.roots.look({ instances: alive.map(({ id }) => id), ...askedOfRoots });

@@ -16,6 +16,7 @@ function refuse(what: string): Promise<Outcome> {
 const noRoots = refuse('replace root volumes');
 const noConversion = refuse('convert data');
 const noRebuild = refuse('rebuild a member');
+const noRestarts = refuse('restart a member');
 const noResize = refuse('resize a cluster');
 
 /** The port method that performs each kind of effect. */
@@ -41,6 +42,12 @@ const senders: { readonly [Kind in Effect['kind']]: Send<Kind> } = {
   'snapshot-root': ({ roots }, effect, call) => roots?.snapshot(effect, call) ?? noRoots,
   'replace-root': ({ roots }, effect, call) => roots?.replace(effect, call) ?? noRoots,
   'remove-root': ({ roots }, effect, call) => roots?.remove(effect, call) ?? noRoots,
+  'restart-unit': ({ restarts }, effect, call) => restarts?.control(effect, call) ?? noRestarts,
+  'stop-units': ({ restarts }, effect, call) => restarts?.control(effect, call) ?? noRestarts,
+  'start-units': ({ restarts }, effect, call) => restarts?.control(effect, call) ?? noRestarts,
+  reboot: ({ restarts }, effect, call) => restarts?.control(effect, call) ?? noRestarts,
+  'snapshot-instance': ({ restarts }, effect, call) => restarts?.snapshot(effect, call) ?? noRestarts,
+  'run-script': ({ restarts }, effect, call) => restarts?.runScript(effect, call) ?? noRestarts,
   'restore-guard': ({ driver }, { settings }, call) => driver.restoreGuard(settings, call),
 };
 

@@ -1,6 +1,7 @@
 import type { Effect } from '../journal/effect.js';
 import type { Journal } from '../journal/journal.js';
 import type { Lease } from '../journal/lease.js';
+import type { ObservedUnits } from '../model/in-place.js';
 import type { ObservedCloud, ObservedGuest, ObservedService } from '../model/observation.js';
 import type { RootsQuery, ObservedRoots } from '../model/roots.js';
 import type { ServiceDriver } from './service-driver.js';
@@ -75,6 +76,24 @@ export interface Roots {
   remove(effect: EffectOf<'remove-root'>, call: Call): Promise<Outcome>;
 }
 
+/** The port for the strategy `restart`. It changes no instance's configuration, and unmounts no volume. */
+export interface Restarts {
+  /** Queries each instance directly. `withProcesses` adds the fields that a plan with a script needs. */
+  look(instances: readonly string[], withProcesses: boolean): Promise<readonly ObservedUnits[]>;
+  /**
+   * Restarts, stops or starts units, or reboots. Refused if the member would leave its cluster, or start without its data. A restart and a
+   * reboot are done once they have begun.
+   */
+  control(
+    effect: EffectOf<'reboot' | 'restart-unit' | 'start-units' | 'stop-units'>,
+    call: Call,
+  ): Promise<Outcome>;
+  /** Snapshots the instance's volumes, once per token. The result has `snapshot`, that of the node's own volume, and `all`. */
+  snapshot(effect: EffectOf<'snapshot-instance'>, call: Call): Promise<Outcome>;
+  /** Starts the script, once per token, so that it outlives the runner. The result's `token` identifies it in observations. */
+  runScript(effect: EffectOf<'run-script'>, call: Call): Promise<Outcome>;
+}
+
 /** The read-only port for the state of the cloud and the instances. */
 export interface Observer {
   /** Finds resources by tags and ids; the result is eventually consistent. If `nodes` is given, the instances of other nodes may be omitted. */
@@ -109,6 +128,8 @@ export interface Ports {
   readonly eyes: Observer;
   /** Omit if root volume replacement is unsupported; a plan that needs it is then refused. */
   readonly roots?: Roots;
+  /** Omit if the strategy `restart` is unsupported; a run that needs it then halts before it stops a member. */
+  readonly restarts?: Restarts;
   /**
    * Removes a node's old member from the cluster, empties its mounted volume, and lets a new member join; must be idempotent. The service is
    * not running on the instance. Without it, a plan that rebuilds a member halts.

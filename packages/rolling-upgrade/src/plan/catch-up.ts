@@ -17,15 +17,24 @@ const restart: readonly StepName[] = [
 const move: readonly StepName[] = ['detach-volume', 'attach-volume', 'move-address'];
 
 /** The steps from stopping a member until it has caught up. */
-export const stepsWhileOut: Readonly<Record<StrategyName, readonly StepName[]>> = {
-  swap: [...restart, ...move],
-  replace: [...restart, ...move, 'launch', 'test-replacement'],
-  'replace-root-volume': [...restart, 'snapshot-root', 'replace-root', 'test-replacement'],
-};
+export function listStepsWhileOut({
+  strategy,
+  inPlace = {},
+}: Pick<Release, 'inPlace' | 'strategy'>): readonly StepName[] {
+  const script: readonly StepName[] = inPlace.script === undefined ? [] : ['snapshot-volume', 'run-script'];
+  const reboot: readonly StepName[] = inPlace.reboot === true ? ['reboot'] : [];
+  const steps: Readonly<Record<StrategyName, readonly StepName[]>> = {
+    swap: [...restart, ...move],
+    replace: [...restart, ...move, 'launch', 'test-replacement'],
+    'replace-root-volume': [...restart, 'snapshot-root', 'replace-root', 'test-replacement'],
+    restart: ['take-down', ...script, ...reboot, 'start-service', 'prove'],
+  };
+  return steps[strategy];
+}
 
 interface Request {
   readonly intent: Intent;
-  readonly release: Pick<Release, 'settings' | 'strategy'>;
+  readonly release: Pick<Release, 'inPlace' | 'settings' | 'strategy'>;
   readonly observation: Observation;
 }
 
@@ -45,7 +54,7 @@ export function catchUpCautions(request: Request): readonly string[] {
 export function findShortWindow(request: Request): readonly Refusal[] {
   const { intent, release, observation } = request;
   const { catchUp } = observation.service;
-  if (catchUp === undefined || intent !== 'upgrade') return [];
+  if (catchUp === undefined || (intent !== 'upgrade' && intent !== 'restart')) return [];
   const outMs = sumDeadlinesWhileOut(release);
   const { node, setting, windowMs, remedy } = catchUp;
   if (windowMs >= outMs) return [];
@@ -65,7 +74,7 @@ export function listOutlasted({ release, observation }: Omit<Request, 'intent'>)
     }));
 }
 
-function sumDeadlinesWhileOut({ settings, strategy }: Request['release']): number {
-  const deadlines = deadlinesOf(settings);
-  return stepsWhileOut[strategy].reduce((sum, step) => sum + deadlines[step], 0);
+function sumDeadlinesWhileOut(release: Request['release']): number {
+  const deadlines = deadlinesOf(release.settings);
+  return listStepsWhileOut(release).reduce((sum, step) => sum + deadlines[step], 0);
 }

@@ -1,7 +1,7 @@
 import { toleranceOf } from '../model/quorum.js';
 import { byId } from '../model/index-of.js';
 import type { Observation } from '../model/observation.js';
-import type { Release } from '../model/release.js';
+import { keepsInstances, type Release } from '../model/release.js';
 import type { KnownRoot } from '../model/roots.js';
 import { catchUpWindowTooShort } from './catch-up.js';
 import { groupsTooSmall, usesGroups } from './group-checks.js';
@@ -11,9 +11,10 @@ import { isRebuilt, isSelected, type Selection } from './repair.js';
 import { dataLost, olderThanData, otherNodeOut, rebuildWithoutQuorum } from './repair-checks.js';
 import { rootsNotReplaceable } from './root-volumes.js';
 import { pathFrom } from './conversion.js';
+import { notRestartable } from './in-place.js';
 import type { Ruling, ServiceRules, DowngradeQuery } from './service-rules.js';
 import { isRecreation, type NodeState } from './situation.js';
-import { hasLeader, minBakeMsOf } from './traits.js';
+import { hasLeader, isDescribed, minBakeMsOf } from './traits.js';
 import { unsafeFor } from './unsafe-for.js';
 import { scarceDisks } from './warnings.js';
 
@@ -52,6 +53,7 @@ export const checks: readonly Check[] = [
   wayBack,
   removedMembers,
   rootsNotReplaceable,
+  notRestartable,
   unlessRecreated(existingCluster),
 ];
 
@@ -73,8 +75,9 @@ function evenCount({ intent, release, rules }: Request): readonly Refusal[] {
   // An aborted resize may leave an even count, which must not block a repair.
   if (!hasLeader(rules.traits) || intent === 'heal') return [];
   const count = release.nodes.length;
-  // Moult cannot resize a described service, so it accepts every count that can spare a member.
-  if (rules.traits.descriptionDigest !== undefined && toleranceOf(count) > 0) return [];
+  // Moult cannot resize a described service or an adopted cluster, and a restart changes no size. These need only a spare member.
+  const isGiven = isDescribed(rules.traits) || keepsInstances(release);
+  if (isGiven && toleranceOf(count) > 0) return [];
   return count % 2 === 1 ? [] : [{ kind: 'even-count', count, tolerance: toleranceOf(count) }];
 }
 
@@ -162,21 +165,31 @@ function zoneLost({ states, only, observation, rules }: Request): readonly Refus
     .map(([zone, sick]) => ({ kind: 'zone-lost', zone, unhealthy: sick.map((state) => state.spec.name) }));
 }
 
-function unsafeSettings({ intent, observation, states, only }: Request): readonly Refusal[] {
+function unsafeSettings({
+  intent,
+  release: { strategy },
+  observation,
+  states,
+  only,
+}: Request): readonly Refusal[] {
   const unhealthy = states.filter(({ health }) => health !== 'healthy').map(({ spec }) => spec.name);
   const moves = (only?.nodes ?? unhealthy).map((node) => ({ node }));
-  return unsafeFor({ intent, moves }, observation).map((setting) => ({ kind: 'unsafe-setting', setting }));
+  return unsafeFor({ intent, strategy, moves }, observation).map((setting) => ({
+    kind: 'unsafe-setting',
+    setting,
+  }));
 }
 
 function versionPath(request: Request): readonly Refusal[] {
   const { intent, release, observation, rules, states } = request;
-  if (intent === 'rollback') return [];
+  const keepsVersion = release.strategy === 'restart' && release.inPlace?.expectsVersion !== true;
+  if (intent === 'rollback' || keepsVersion) return [];
   const unhealthy = states.filter(({ health }) => health === 'unhealthy').map(({ spec }) => spec.name);
   return states.flatMap((state): readonly Refusal[] => {
     // A rebuilt member keeps none of the data that its version has written.
     if (state.version === null || !isSelected(request, state) || isRebuilt(request, state)) return [];
     const ruling = pathFrom(state.version, { intent, release, rules, observation, unhealthy });
-    if (ruling.kind === 'allowed') return [];
+    if (ruling.kind === 'allowed' || isAllowedDowngrade(request, state.version)) return [];
     const { because, next } = ruling;
     return [
       {
@@ -189,6 +202,14 @@ function versionPath(request: Request): readonly Refusal[] {
       },
     ];
   });
+}
+
+/** Only another script can undo a script, so a restart may return to an older version wherever a rollback could. */
+function isAllowedDowngrade({ release, observation, rules, states }: Request, from: string): boolean {
+  const to = release.serviceVersion;
+  if (release.strategy !== 'restart' || to.localeCompare(from, 'en', { numeric: true }) >= 0) return false;
+  const spread = states.some(({ version }) => version === to) ? 'mixed' : 'upgraded';
+  return rules.wayBack({ from, to, spread, ...factsOf(observation) }).kind === 'allowed';
 }
 
 function wayBack({ intent, release, observation, rules, states }: Request): readonly Refusal[] {

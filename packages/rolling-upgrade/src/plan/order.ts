@@ -72,9 +72,9 @@ export function replacesOnlyFailed({ moves, skipped }: Pick<Plan, 'moves' | 'ski
   return moves.length > 0 && skipped.length > 0 && moves.every(isDown);
 }
 
-/** Whether a plan is an upgrade or a resize that may wait, unlike a creation, a repair or a rollback. Pure. */
+/** Whether a plan is an upgrade, a resize or a restart that may wait, unlike a creation, a repair or a rollback. Pure. */
 export function isPlannedChange(plan: Plan): boolean {
-  if (plan.forms === 'yes' || (plan.intent !== 'upgrade' && plan.intent !== 'scale')) return false;
+  if (plan.forms === 'yes' || !['upgrade', 'scale', 'restart'].includes(plan.intent)) return false;
   return plan.conversion !== undefined || plan.resize !== undefined || !replacesOnlyFailed(plan);
 }
 

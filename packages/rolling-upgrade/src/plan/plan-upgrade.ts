@@ -1,14 +1,14 @@
 import type { PlannedCheck } from '../model/check.js';
 import { answerOf } from '../model/health.js';
-import { toleranceOf } from '../model/quorum.js';
 import { narrowToNode, type NodeTarget } from '../model/node-targets.js';
 import type { Observation } from '../model/observation.js';
 import type { Release } from '../model/release.js';
 import type { KnownRoot } from '../model/roots.js';
-import { catchUpCautions } from './catch-up.js';
+import { cautionsOf } from './cautions.js';
 import { checks } from './checks.js';
 import { conversionOf } from './conversion.js';
 import { seal } from './hash.js';
+import { chooseIntent, recordMember } from './in-place.js';
 import { type Fate, planNode, inOrder, planReturn, replacesOnlyFailed } from './order.js';
 import type { Conversion, Intent, Move, Plan, PlanContent } from './plan.js';
 import { describeRefusal, type Refusal } from './refusal.js';
@@ -19,7 +19,6 @@ import type { ServiceRules } from './service-rules.js';
 import { isRecreation, listSpares, type NodeState, nodeStates } from './situation.js';
 import { hasLeader, isDescribed } from './traits.js';
 import { warnOfUnproved } from './unproved.js';
-import { warningsOf } from './warnings.js';
 import { inWaves } from './waves.js';
 
 /** The input of {@link planUpgrade}. */
@@ -40,11 +39,11 @@ export interface PlanRequest {
   readonly roots?: readonly KnownRoot[];
   /** In a rollback of root volumes: the nodes with a target of their own. */
   readonly nodeTargets?: readonly NodeTarget[];
-  /** With the intent `heal`: the only nodes to replace. Defaults to every unhealthy or outdated node. */
+  /** With the intent `heal`: the only nodes to replace, by default every unhealthy or outdated one. With `restart`: the nodes to restart. */
   readonly only?: Selection;
   /** With the intent `scale`: adds or removes the last nodes of the release. The observation covers the current members. */
   readonly resize?: Plan['resize'];
-  /** The checks between nodes. Ignored unless the plan is an upgrade or a resize. */
+  /** The checks between nodes. Ignored unless the plan is an upgrade, a resize or a restart. */
   readonly checks?: readonly PlannedCheck[];
 }
 
@@ -65,9 +64,11 @@ export type Planned =
  * Compares the desired state with an observation, and returns the ordered moves with their reasons. Creation, upgrade, repair, scaling and
  * rollback all use this one comparison.
  */
-export function planUpgrade(request: PlanRequest): Planned {
-  const { release, observation, rules, intent, roots = [] } = request;
+export function planUpgrade(given: PlanRequest): Planned {
+  const { release, observation, rules, roots = [] } = given;
   const states = nodeStates(release, observation, roots);
+  const intent = chooseIntent({ ...given, states });
+  const request = { ...given, intent };
   const { refusals, fates, shape } = courseOf({ ...request, states });
   const skipped = fates.flatMap((fate) =>
     fate.kind === 'skip' ? [{ node: fate.node, because: fate.because }] : [],
@@ -159,8 +160,9 @@ function movesOf(
     intent,
   );
   const { groups } = observation.service;
-  const isSerial = release.settings.maxUnavailable === 1 || shape.forms === 'yes' || groups === undefined;
-  return isSerial ? moves : inWaves(moves, release, groups);
+  // A script runs on one node at a time, so that the restart of any other member shows.
+  const isSerial = release.settings.maxUnavailable === 1 || release.inPlace?.script !== undefined;
+  return isSerial || shape.forms === 'yes' || groups === undefined ? moves : inWaves(moves, release, groups);
 }
 
 function excusing(excused: readonly string[]): Pick<Plan, 'excused'> {
@@ -179,7 +181,7 @@ function idle(skipped: Plan['skipped'], refusals: readonly Refusal[], cautions: 
 /** The plan's optional fields. They are omitted when unused, because a field added to every plan would change the hash of stored ones. */
 function optionalFields(
   {
-    release: { convertsFrom, instanceType },
+    release: { convertsFrom, instanceType, inPlace },
     guardLeft,
     undosLeft = [],
     roots = [],
@@ -191,6 +193,7 @@ function optionalFields(
     ...(convertsFrom === undefined ? {} : { convertsFrom }),
     ...(conversion === null ? {} : { conversion: { way: conversion.way, from: conversion.from } }),
     ...(instanceType === undefined ? {} : { instanceType }),
+    ...(inPlace === undefined ? {} : { inPlace }),
     ...(guardLeft == null ? {} : { guardLeft }),
     ...(undosLeft.length === 0 ? {} : { undosLeft }),
     ...(roots.length === 0 ? {} : { roots }),
@@ -214,7 +217,7 @@ function checksOf(
   const isRepair =
     forms === 'yes' || (!converts && resize === undefined && replacesOnlyFailed({ moves, skipped }));
   const intent = resize === undefined ? asked : 'upgrade';
-  if (intent !== 'upgrade' || isRepair || given.length === 0) return {};
+  if ((intent !== 'upgrade' && intent !== 'restart') || isRepair || given.length === 0) return {};
   // Copy only the data fields, because the given checks also carry functions and time limits that do not belong in a stored plan.
   return {
     checks: given.map(({ name, at, says, nodes, rollback }) => ({
@@ -222,7 +225,7 @@ function checksOf(
       at,
       says,
       ...(nodes === undefined ? {} : { nodes }),
-      ...(rollback === undefined || resize !== undefined ? {} : { rollback }),
+      ...(rollback === undefined || resize !== undefined || intent === 'restart' ? {} : { rollback }),
     })),
   };
 }
@@ -231,6 +234,7 @@ function withPreviousState(move: Move, request: PlanRequest, states: readonly No
   const state = states.find(({ spec }) => spec.name === move.node);
   if (state === undefined) return move;
   const release = narrowToNode(request.release, request.nodeTargets, move.node);
+  if (release.strategy === 'restart') return { ...move, was: recordMember(state) };
   if (release.strategy === 'replace-root-volume')
     return { ...move, was: nodeBefore(state, { ...request, release }) };
   // A leaderless or described service has no list of ids that would reveal a different member in the node's place, so record the member id.
@@ -238,52 +242,4 @@ function withPreviousState(move: Move, request: PlanRequest, states: readonly No
   if ((hasLeader(traits) && !isDescribed(traits)) || state.member === null || move.rebuild === true)
     return move;
   return { ...move, was: { image: state.instance?.image ?? null, member: state.member } };
-}
-
-function cautionsOf(request: PlanRequest, states: readonly NodeState[]): readonly string[] {
-  const { observation, acceptedDowntime = [] } = request;
-  return [
-    ...(hasLeader(request.rules.traits) ? zoneCautions(states) : []),
-    ...versionCautions(request, states),
-    ...(request.nodeTargets ?? []).map(
-      ({ node, image, serviceVersion }) =>
-        `${node} will run another image: ${image}, with version ${serviceVersion}.`,
-    ),
-    ...catchUpCautions(request),
-    ...(request.undosLeft ?? []).map(
-      ({ name }) => `An aborted run has not undone its call ${name}. This run undoes it.`,
-    ),
-    ...(acceptedDowntime.length === 0 ? [] : [`Downtime is accepted for ${acceptedDowntime.join(', ')}.`]),
-    ...warningsOf(observation),
-    ...(observation.service.cautions ?? []),
-  ];
-}
-
-/** The service's warnings about the target version, without duplicates. */
-function versionCautions(
-  { intent, release, rules, observation }: PlanRequest,
-  states: readonly NodeState[],
-): readonly string[] {
-  const to = release.serviceVersion;
-  const { facts } = observation.service;
-  const versions = states.flatMap(({ version }) => version ?? []);
-  const spread = versions.includes(to) ? 'mixed' : 'upgraded';
-  const rulings =
-    intent === 'rollback'
-      ? versions
-          .filter((from) => from !== to)
-          .map((from) => rules.wayBack({ from, to, spread, ...(facts === undefined ? {} : { facts }) }))
-      : versions.map((from) => rules.versionPath(from, to, [], facts));
-  return [...new Set(rulings.flatMap((one) => (one.kind === 'allowed' ? (one.caution ?? []) : [])))];
-}
-
-function zoneCautions(states: readonly NodeState[]): readonly string[] {
-  const tolerance = toleranceOf(states.length);
-  const zones = Map.groupBy(states, (state) => state.spec.zone);
-  return [...zones]
-    .filter(([, nodes]) => nodes.length > tolerance)
-    .map(
-      ([zone, nodes]) =>
-        `Losing zone ${zone} would lose the quorum: ${String(nodes.length)} of ${String(states.length)} nodes are in it.`,
-    );
 }

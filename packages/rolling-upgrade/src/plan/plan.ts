@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { type PlannedCheck, plannedCheckSchema } from '../model/check.js';
+import { type RestartOptions, restartOptionsSchema } from '../model/in-place.js';
 import {
   type Image,
   imageSchema,
@@ -20,7 +21,7 @@ import {
 import { type Settings, settingsSchema } from '../model/settings.js';
 
 /** The operation that the operator requested. All use the same planner, and differ only in their validations. */
-export type Intent = 'create' | 'upgrade' | 'heal' | 'scale' | 'rollback';
+export type Intent = 'create' | 'upgrade' | 'heal' | 'scale' | 'rollback' | 'restart';
 
 /** A node's state at planning time, which determines its position in the order. `replica`: a healthy member of a leaderless service. */
 export type Place = 'absent' | 'unhealthy' | 'follower' | 'leader' | 'replica';
@@ -50,7 +51,7 @@ export interface Move {
   readonly canary: boolean;
   /** Nodes with the same wave number are replaced together. Omitted if nodes are replaced one at a time. */
   readonly wave?: number;
-  /** The node's state at planning time. Present only if its root volume is replaced, or if the service is described or has no leader. */
+  /** The node's state at planning time. Present only if it keeps its instance, or if the service is described or has no leader. */
   readonly was?: NodeBefore;
   /** Present if the member was down when a repair was planned. While it stays down, the gates that protect a running member do not apply. */
   readonly down?: true;
@@ -105,6 +106,8 @@ export interface Plan {
   readonly release: string;
   readonly intent: Intent;
   readonly strategy: StrategyName;
+  /** Only for the strategy `restart`. */
+  readonly inPlace?: RestartOptions;
   readonly image: Image;
   readonly template: { readonly id: string; readonly version: number };
   /** The type of the instances to launch, if it was requested explicitly. */
@@ -146,7 +149,7 @@ export interface Plan {
   readonly roots?: readonly KnownRoot[];
   /** In a rollback of root volumes: the nodes with a target of their own. */
   readonly nodeTargets?: readonly NodeTarget[];
-  /** The checks between nodes, in the order in which they run. Only upgrades have them. */
+  /** The checks between nodes, in the order in which they run. Only planned changes have them. */
   readonly checks?: readonly PlannedCheck[];
 }
 
@@ -160,8 +163,9 @@ export const planSchema: z.ZodType<Plan> = z.strictObject({
   hash: z.string().regex(/^[0-9a-f]{64}$/),
   cluster: z.string(),
   release: z.string(),
-  intent: z.enum(['create', 'upgrade', 'heal', 'scale', 'rollback']),
+  intent: z.enum(['create', 'upgrade', 'heal', 'scale', 'rollback', 'restart']),
   strategy: z.enum(strategyNames),
+  inPlace: restartOptionsSchema.exactOptional(),
   image: imageSchema,
   template: templateSchema,
   instanceType: z.string().min(1).exactOptional(),

@@ -27,6 +27,7 @@ function describeTarget(plan: Plan): readonly string[] {
     return [
       `resize ${plan.cluster} from ${String(plan.resize.from)} to ${String(plan.resize.to)} nodes, one member at a time`,
     ];
+  if (plan.strategy === 'restart') return describeRestart(plan);
   const isRoot = plan.strategy === 'replace-root-volume';
   const template = isRoot ? '' : `, template ${plan.template.id} version ${String(plan.template.version)}`;
   const action = plan.intent === 'heal' ? `repair ${plan.cluster} with` : `${plan.intent} ${plan.cluster} to`;
@@ -36,14 +37,27 @@ function describeTarget(plan: Plan): readonly string[] {
   ];
 }
 
+function describeRestart(plan: Plan): readonly string[] {
+  const { cluster, inPlace: { reboot, script, expectsVersion } = {}, service, moves, nodes } = plan;
+  const version = expectsVersion === true ? ` to ${service.name} ${plan.serviceVersion}` : '';
+  return [
+    `restart ${cluster}${version}${plan.intent === 'heal' ? ', as a repair' : ''}`,
+    `${String(moves.length)} of ${String(nodes.length)} ${reboot === true ? 'nodes reboot' : 'members restart'} (${paceOf(plan)})`,
+    ...(script === undefined
+      ? []
+      : [
+          `while a member is stopped, its volumes are snapshotted, and then the script runs: sha256 ${script}`,
+        ]),
+  ];
+}
+
 function paceOf({ forms, restart, strategy, moves, service }: Plan): string {
   const empty = hasLeader(service) ? 'there is no quorum yet' : 'there is no cluster yet';
   if (forms === 'yes')
     return `all in parallel: ${restart === undefined ? empty : 'no running member is stopped'}`;
   const waves = moves.at(-1)?.wave ?? moves.length;
-  return waves === moves.length
-    ? `${strategy}, one node at a time`
-    : `${strategy}, in ${String(waves)} waves`;
+  const pace = waves === moves.length ? 'one node at a time' : `in ${String(waves)} waves`;
+  return strategy === 'restart' ? pace : `${strategy}, ${pace}`;
 }
 
 function conversionLines({ conversion, service, serviceVersion }: Plan): readonly string[] {

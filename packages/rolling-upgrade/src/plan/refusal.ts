@@ -71,6 +71,7 @@ export type Refusal =
     }
   | { readonly kind: 'other-node-out'; readonly nodes: readonly string[] }
   | { readonly kind: 'resize-refused'; readonly node: string; readonly because: string }
+  | { readonly kind: 'restart-refused'; readonly node: string; readonly because: string }
   | { readonly kind: 'would-remove-members'; readonly nodes: readonly string[] }
   | { readonly kind: 'root-not-replaceable'; readonly node: string; readonly because: string }
   | { readonly kind: 'cluster-exists'; readonly members: readonly string[] }
@@ -117,6 +118,7 @@ const sentences: { readonly [Kind in Refusal['kind']]: Sentence<Kind> } = {
   'other-node-out': ({ nodes }) => `No healthy node is taken down while ${nodes.join(', ')} is out.`,
   'resize-refused': ({ node, because }) =>
     `${node} must be repaired or upgraded before a resize: ${because}.`,
+  'restart-refused': ({ node, because }) => `${node} cannot be restarted: ${because}.`,
   'would-remove-members': (refusal) =>
     `${refusal.nodes.join(', ')} would have to leave the cluster; a rolling upgrade never removes members.`,
   'root-not-replaceable': ({ node, because }) => `The root volume of ${node} cannot be replaced: ${because}.`,

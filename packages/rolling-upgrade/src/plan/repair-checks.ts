@@ -41,7 +41,7 @@ export function otherNodeOut(request: RepairRequest): readonly Refusal[] {
 /** Safety rule: a repair does not start a version that cannot read the data. A member that responds is checked by its own version. */
 export function olderThanData(request: RepairRequest & { readonly rules: ServiceRules }): readonly Refusal[] {
   const { intent, release, observation, rules, states } = request;
-  if (intent !== 'create' && intent !== 'heal') return [];
+  if ((intent !== 'create' && intent !== 'heal') || release.strategy === 'restart') return [];
   const to = release.serviceVersion;
   return states.flatMap((state): readonly Refusal[] => {
     const from = byId(observation.cloud.volumes).get(state.spec.volume)?.version;

@@ -1,3 +1,4 @@
+import { stopsNode } from '../model/in-place.js';
 import type { Observation } from '../model/observation.js';
 import { quorumOf } from '../model/quorum.js';
 import type { Release } from '../model/release.js';
@@ -30,11 +31,18 @@ export function isSelected({ only }: Pick<RepairRequest, 'only'>, { spec }: Node
 }
 
 /** Whether the plan discards this node's data, so that it joins as a new member. */
-export function isRebuilt(request: Pick<RepairRequest, 'only'>, state: NodeState): boolean {
-  const { only } = request;
-  if (only === undefined || !isSelected(request, state)) return false;
+export function isRebuilt(request: Pick<RepairRequest, 'only' | 'release'>, state: NodeState): boolean {
+  const { only, release } = request;
+  if (only === undefined || release.strategy === 'restart' || !isSelected(request, state)) return false;
   return only.rebuild || state.lost !== null || state.history === 'blank';
 }
+
+const restartReasons = {
+  unhealthy: 'it is not healthy, so restarting it first costs nothing',
+  follower: 'losing a follower costs no election',
+  leader: 'the leader goes last, so leadership moves once',
+  replica: 'the other members serve meanwhile',
+} as const;
 
 /** Decides whether and how one node is replaced, when the operator has named the nodes to replace. */
 export function planSelectedNode(request: RepairRequest, state: NodeState, traits: ServiceTraits): Fate {
@@ -42,7 +50,8 @@ export function planSelectedNode(request: RepairRequest, state: NodeState, trait
   if (!isSelected(request, state)) return { kind: 'skip', node: spec.name, because: 'it was not named' };
   const usual = hasLeader(traits) ? 'follower' : 'replica';
   const place = health !== 'healthy' ? 'unhealthy' : role === 'leader' ? 'leader' : usual;
-  const cause = lost === null ? 'it was named' : describeDataLoss(lost);
+  const reason = request.release.strategy === 'restart' ? restartReasons[place] : 'it was named';
+  const cause = lost === null ? reason : describeDataLoss(lost);
   const rebuild = isRebuilt(request, state);
   return {
     kind: 'move',
@@ -104,8 +113,10 @@ export function restartOf(request: RepairRequest, refusals: readonly Refusal[]):
   };
 }
 
+/** Safety rule: a reboot or a script also stops a member's companions, which may still vote while that member is down. */
 function mayRestart({ intent, release }: RepairRequest): boolean {
-  return (intent === 'create' || intent === 'heal') && release.strategy !== 'replace-root-volume';
+  const mayStopVoter = release.strategy === 'replace-root-volume' || stopsNode(release.inPlace);
+  return (intent === 'create' || intent === 'heal') && !mayStopVoter;
 }
 
 function canRestart({ only }: RepairRequest, state: NodeState, founding: boolean): boolean {
@@ -123,7 +134,7 @@ function staysOut({ isDown, isUnreachable, hasFailed, isUnlisted, lost }: NodeSt
 
 function planRestart({ spec, instance, history }: NodeState): Fate {
   const change = history === 'blank' ? 'join' : 'return';
-  const because = 'its member is down, so replacing it takes nothing down';
+  const because = 'its member is down, so this takes nothing down';
   return {
     kind: 'move',
     move: { node: spec.name, place: 'absent', because, from: instance?.id ?? null, change, down: true },

@@ -9,7 +9,7 @@ const gaps = {
 
 /** The checks that a description omits. They matter only to a plan that takes running members down by choice. Pure. */
 export function warnOfUnproved(traits: ServiceTraits, intent: Plan['intent']): readonly string[] {
-  if (!isDescribed(traits) || (intent !== 'upgrade' && intent !== 'rollback')) return [];
+  if (!isDescribed(traits) || !['upgrade', 'rollback', 'restart'].includes(intent)) return [];
   return (traits.unproved ?? []).map(
     (proof) =>
       `This run cannot verify that ${gaps[proof]}. It relies on the other health checks of ${traits.name}.`,

@@ -1,5 +1,6 @@
 import type { ObservedDisk } from '../model/disks.js';
 import type { ObservedInstance, Instant, Observation } from '../model/observation.js';
+import type { StrategyName } from '../model/release.js';
 
 /** Warn below this share of free disk space, because a log or snapshot could fill the rest overnight. */
 const scarceShare = 0.1;
@@ -44,8 +45,10 @@ function stateOf({ bytes, freeBytes }: ObservedDisk): ScarceDisk['state'] | 'roo
  */
 export function warningsOf(
   seen: Pick<Observation, 'cloud' | 'guests'> & Partial<Pick<Observation, 'at'>>,
+  strategy?: StrategyName,
 ): readonly string[] {
-  const living = seen.cloud.instances.filter(({ state }) => state !== 'terminated');
+  // A restart neither stops nor replaces an instance.
+  const living = seen.cloud.instances.filter(({ state }) => state !== 'terminated' && strategy !== 'restart');
   return [
     ...(seen.at === undefined ? [] : credentialsWarnings(seen.cloud.credentialsEnd, seen.at)),
     ...living.flatMap(protectionWarnings),

@@ -1,4 +1,3 @@
-import { strategyNames } from '../model/release.js';
 import { crashMatrix } from '../test-support/crash-matrix.js';
 import { memberLost } from '../test-support/lost-member.js';
 import { races } from '../test-support/race.js';
@@ -7,7 +6,10 @@ import { ringOf } from '../test-support/ring.js';
 crashMatrix('swap', 5);
 crashMatrix('replace', 5);
 crashMatrix('replace-root-volume', 5);
-for (const strategy of strategyNames) memberLost(strategy, 3, { every: 1, of: 'each member' });
+crashMatrix('restart', 5, undefined, { inPlace: { script: 'a'.repeat(64), reboot: true } });
+crashMatrix('restart', 6, undefined, { ...ringOf(6), inPlace: { reboot: true } });
+for (const strategy of ['swap', 'replace', 'replace-root-volume'] as const)
+  memberLost(strategy, 3, { every: 1, of: 'each member' });
 memberLost('swap', 5, { every: 2, of: 'the next in turn' });
 races(1_000);
 crashMatrix('swap', 6, undefined, ringOf(6));

@@ -1,20 +1,23 @@
 import { expect, test } from 'vitest';
 import type { Effect } from '../journal/effect.js';
+import type { RestartOptions } from '../model/in-place.js';
 import type { StrategyName } from '../model/release.js';
 import { type Kind, story, wrongAfter } from '../test-support/story.js';
 
-const stories: readonly (readonly [Kind, StrategyName])[] = [
+const stories: readonly (readonly [Kind, StrategyName, RestartOptions?])[] = [
   ['create', 'swap'],
   ['upgrade', 'swap'],
   ['upgrade', 'replace'],
   ['rollback', 'swap'],
   ['upgrade', 'replace-root-volume'],
   ['rollback', 'replace-root-volume'],
+  ['restart', 'restart', {}],
+  ['restart', 'restart', { script: 'a'.repeat(64), reboot: true }],
 ];
 
-for (const [kind, strategy] of stories) {
-  test(`${kind} by ${strategy}: any effect may succeed although its response is lost`, async () => {
-    const setup = { seed: 11, nodes: 3, strategy };
+for (const [kind, strategy, inPlace] of stories) {
+  test(`${kind} by ${[strategy, ...Object.keys(inPlace ?? {})].join(' with ')}: any effect may succeed although its response is lost`, async () => {
+    const setup = { seed: 11, nodes: 3, strategy, ...(inPlace && { inPlace }) };
     const quiet = await story(kind, setup);
     const before = new Map(quiet.scenario.world.effects);
     await quiet.scenario.runOnce(quiet.plan);

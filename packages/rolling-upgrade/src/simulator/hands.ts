@@ -68,6 +68,12 @@ export class Hands {
         replace: effect,
         remove: effect,
       },
+      restarts: {
+        look: (ids) => Promise.resolve(ids.map((id) => world.restarts.look(id))),
+        control: effect,
+        snapshot: effect,
+        runScript: effect,
+      },
       eyes: {
         cloud: (_, volumes, nodes) => this.touch(cost.look, () => world.cloud.look(volumes, nodes)),
         guests: (ids) => Promise.resolve(ids.map((id) => world.cloud.guest(id))),

@@ -3,6 +3,7 @@ import { replay } from '../journal/advance.js';
 import { guardLeft } from '../journal/guard-left.js';
 import { knownRoots } from '../journal/known-roots.js';
 import { nothingYet } from '../journal/progress.js';
+import type { RestartOptions } from '../model/in-place.js';
 import { run } from '../perform/run.js';
 import { ask, type Ask, type RequestOutcome } from '../perform/request.js';
 import { gather } from '../perform/gather.js';
@@ -28,6 +29,7 @@ export interface Setup {
   readonly seed: number;
   readonly nodes: number;
   readonly strategy?: StrategyName;
+  readonly inPlace?: RestartOptions;
   readonly profile?: Profile;
   readonly settings?: Partial<Settings>;
   readonly rules?: ServiceRules;
@@ -70,6 +72,7 @@ export class Scenario {
       image: { id: `ami-${version}`, name: `kv-v${version}`, version, status: 'released' },
       template: { id: 'lt-kv', version: Number(version) },
       strategy: this.#setup.strategy ?? 'swap',
+      ...(this.#setup.inPlace && { inPlace: this.#setup.inPlace }),
       nodes: this.world.nodes,
       settings,
       ...changes,
@@ -106,9 +109,11 @@ export class Scenario {
     return planned;
   }
 
-  /** Like `plan`, but throws unless the result is a plan. */
+  /** Like `plan`, but throws unless the result is a plan. A restart covers all nodes. */
   async mustPlan(intent: Intent, version: string): Promise<Plan> {
-    const planned = await this.plan(intent, this.release(version));
+    const only =
+      intent === 'restart' ? { nodes: this.world.nodes.map(({ name }) => name), rebuild: false } : undefined;
+    const planned = await this.plan(intent, this.release(version), only);
     if (planned.kind !== 'planned') throw new Error(`expected a plan: ${JSON.stringify(planned)}`);
     return planned.plan;
   }

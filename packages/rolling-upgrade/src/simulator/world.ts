@@ -10,6 +10,7 @@ import type { Profile } from './profile.js';
 import { Sampler } from './sampler.js';
 import type { Machine } from './machine.js';
 import { SimCloud } from './sim-cloud.js';
+import { SimRestarts } from './sim-restarts.js';
 import { SimRing } from './sim-ring.js';
 import { SimRoots } from './sim-roots.js';
 import { SimService } from './sim-service.js';
@@ -26,6 +27,7 @@ export class World {
   readonly cluster: string = 'sim/kv';
   readonly cloud: SimCloud;
   readonly roots: SimRoots;
+  readonly restarts: SimRestarts = new SimRestarts(this);
   readonly service: SimService;
   /** The simulated replica ring of a leaderless service, or null. Its members still run in `service`, but the ring reports their status. */
   readonly ring: SimRing | null;
@@ -52,9 +54,9 @@ export class World {
 
   readonly #acts: { readonly [Kind in Effect['kind']]: Act<Kind> } = {
     launch: (effect, call) => this.cloud.launch(effect, call),
-    'stop-instance': (effect) => this.#takingDown(effect.instance, () => this.cloud.stop(effect)),
-    terminate: (effect) => this.#takingDown(effect.instance, () => this.cloud.terminate(effect)),
-    'stop-service': (effect) => this.#takingDown(effect.instance, () => this.#stopService(effect.instance)),
+    'stop-instance': (effect) => this.takeDown(effect.instance, () => this.cloud.stop(effect)),
+    terminate: (effect) => this.takeDown(effect.instance, () => this.cloud.terminate(effect)),
+    'stop-service': (effect) => this.takeDown(effect.instance, () => this.#stopService(effect.instance)),
     'detach-volume': (effect) => this.cloud.detach(effect),
     'attach-volume': (effect) => this.cloud.attach(effect),
     'snapshot-volume': (effect, call) => this.cloud.snapshot(effect, call),
@@ -72,6 +74,12 @@ export class World {
     'snapshot-root': (effect, call) => this.roots.snapshot(effect, call),
     'replace-root': (effect, call) => this.roots.replace(effect, call),
     'remove-root': (effect) => this.roots.remove(effect),
+    'restart-unit': (effect, call) => this.restarts.carryOut(effect, call),
+    'stop-units': (effect, call) => this.restarts.carryOut(effect, call),
+    'start-units': (effect, call) => this.restarts.carryOut(effect, call),
+    reboot: (effect, call) => this.restarts.carryOut(effect, call),
+    'snapshot-instance': (effect, call) => this.restarts.carryOut(effect, call),
+    'run-script': (effect, call) => this.restarts.carryOut(effect, call),
   };
 
   constructor(
@@ -86,7 +94,7 @@ export class World {
     const parts = { time: this.time, random: this.random, profile };
     this.cloud = new SimCloud(parts);
     this.roots = new SimRoots(this.cloud, parts, {
-      down: (machine) => this.#takingDown(machine.id, () => this.#goDown(machine)),
+      down: (machine) => this.takeDown(machine.id, () => this.#goDown(machine)),
       up: (machine) => {
         this.#comeUp(machine);
       },
@@ -134,7 +142,8 @@ export class World {
     return act(effect as never, call);
   }
 
-  #takingDown(instance: string, act: () => Outcome): Outcome {
+  /** Performs an action that may stop an instance's member, and checks the safety rules if it does. */
+  takeDown(instance: string, act: () => Outcome): Outcome {
     const node = this.cloud.machines.get(instance)?.node ?? '';
     const wasUp = this.service.isUp(node) && !this.service.nonVoters.has(node);
     const outcome = act();

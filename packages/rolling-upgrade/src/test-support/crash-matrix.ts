@@ -29,10 +29,10 @@ export function crashMatrix(
   more: Partial<Setup> = {},
 ): void {
   const which = points.every === 1 ? 'every touch' : 'touches';
-  for (const kind of kinds) {
+  for (const kind of strategy === 'restart' ? (['restart'] as const) : kinds) {
     // A new node has no root volume to replace.
     if (strategy === 'replace-root-volume' && kind === 'create') continue;
-    const what = `${kind} of ${String(nodes)} nodes by ${strategy}`;
+    const what = `${kind} of ${String(nodes)} nodes by ${[strategy, ...Object.keys(more.inPlace ?? {})].join(' with ')}`;
     test.each(selectSeeds(parts))(
       `${what} survives a kill before and after ${which} of the world, part %i`,
       { timeout: 120_000 },

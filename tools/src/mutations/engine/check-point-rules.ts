@@ -33,7 +33,7 @@ export const checkPointRules: readonly Mutation[] = [
   {
     rule: 'no check delays a rollback',
     file: 'plan/plan-upgrade.ts',
-    find: "intent !== 'upgrade' || isRepair",
+    find: "(intent !== 'upgrade' && intent !== 'restart') || isRepair",
     put: 'isRepair',
     test: ['proof/check-order.test.ts', 'a rollback is never held'],
   },

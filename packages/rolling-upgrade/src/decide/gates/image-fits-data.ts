@@ -35,7 +35,8 @@ export function imageFitsData(here: NodeSite, step: CheckStep): Verdict {
   const checks = here.imageChecks?.get(keyOf(here.subject, step));
   if (checks === undefined) return notYet(on, 'checking what the data needs from the image');
   const verdict = judgeImages(nodes, checks);
-  const isBinding = isUpgrade(here) || (step === 'hand-over' && verdict.kind === 'no');
+  const runsScript = here.plan.intent === 'restart' && here.plan.inPlace?.script !== undefined;
+  const isBinding = isUpgrade(here) || runsScript || (step === 'hand-over' && verdict.kind === 'no');
   return isBinding || verdict.kind === 'holds' ? verdict : holds(on, `warning: ${verdict.says}`);
 }
 

@@ -65,7 +65,8 @@ export function clusterSettled({ observation }: NodeSite): Verdict {
  */
 export function drained(here: NodeSite): Verdict {
   const { plan, move } = here;
-  if (hasLeader(plan.service) || plan.intent !== 'upgrade' || move.place !== 'replica')
+  const mayChangeVersion = plan.intent === 'upgrade' || plan.inPlace?.script !== undefined;
+  if (hasLeader(plan.service) || !mayChangeVersion || move.place !== 'replica')
     return notApplicable('drained');
   const guest = guestOf(here, move.from);
   // An unreachable instance is stopped without a drain. Continue anyway: its commit log will be replayed, and halting would only keep the

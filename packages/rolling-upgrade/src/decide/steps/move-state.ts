@@ -39,6 +39,11 @@ export const beforeTakeDown: readonly Gate<NodeSite>[] = [
   dataRepaired,
 ];
 
+/** The gates for taking a node down in place. DeleteOnTermination is irrelevant here, because no instance is terminated. */
+export const inPlaceGates: readonly Gate<NodeSite>[] = beforeTakeDown.filter(
+  (gate) => gate !== volumeSurvives,
+);
+
 /** The preconditions for stopping a node, which a repair skips while the member is still down. The DeleteOnTermination check always applies. */
 const unlessDown: readonly Gate<NodeSite>[] = [...beforeTakeDown, callsInEffect, safeToStop].map(
   (gate) => (here) =>

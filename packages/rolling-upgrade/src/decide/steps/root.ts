@@ -28,15 +28,11 @@ import {
   rootSnapshotTaken,
 } from '../gates/root-snapshots.js';
 import { callsInEffect, safeToStop } from '../gates/safe-to-stop.js';
-import { volumeSurvives } from '../gates/volume.js';
 import { isInstanceSilent, isRollingBack, memberServes, rootProgress, rootVolume } from '../root-site.js';
 import { type Gate, guestOf, type NodeSite, type Step } from '../site.js';
 import { healthGates } from './after.js';
-import { beforeTakeDown } from './move-state.js';
+import { inPlaceGates } from './move-state.js';
 import { fallbackReady, needsSnapshot, replaceEffect } from './replace-root-effect.js';
-
-/** The gates for taking a node down in place. DeleteOnTermination is irrelevant here, because no instance is terminated. */
-const inPlaceGates = beforeTakeDown.filter((gate) => gate !== volumeSurvives);
 
 const watched = { acts: 'on-this-look', shownBy: 'a-later-look', seen: 'once' } as const;
 

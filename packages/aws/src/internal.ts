@@ -219,3 +219,6 @@ export {
   removedNode,
   updateMemberTags,
 } from './environment/resize-tags.js';
+export { inspectRestart, type RestartFacts } from './restart/inspect-restart.js';
+export type { RestartNode } from './restart/restart-node.js';
+export { SshRestarts } from './restart/ssh-restarts.js';

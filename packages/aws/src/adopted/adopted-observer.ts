@@ -182,7 +182,7 @@ export class AdoptedObserver implements Observer {
     const { name, volume } = node;
     const isMounted = dataOn === volume;
     const on = dataOn === 'root' ? (root ?? dataOn) : dataOn;
-    const seen: ObservedDisks = disks;
+    const seen: ObservedDisks = volume === root && disks.root !== undefined ? { data: disks.root } : disks;
     return {
       kind: 'answered',
       imageTest: fit,

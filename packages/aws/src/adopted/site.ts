@@ -19,6 +19,7 @@ export interface AdoptedNode {
   readonly instance: string;
   readonly zone: string;
   readonly address: string;
+  /** The EBS volume with the data, or one of them. It is the root volume if no other is known to hold any. */
   readonly volume: string;
   /** The service's systemd unit on this node, if it differs from the cluster's. */
   readonly unit?: string;
@@ -46,7 +47,7 @@ export interface Companion {
 /** How the data volume is mounted: the fields of its `/etc/fstab` entry. */
 interface AdoptedMount {
   readonly at: string;
-  /** UUID of the file system. */
+  /** The UUID of the file system; empty if it has none. */
   readonly uuid: string;
   readonly type: string;
   readonly options: string;

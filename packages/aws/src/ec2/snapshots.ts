@@ -35,6 +35,8 @@ interface Taken {
   readonly part: 'data' | 'root';
   readonly tags: Readonly<Record<string, string>>;
   readonly per: SnapshotSettings['per'];
+  /** What the snapshot precedes. Default: the node's replacement. */
+  readonly before?: string;
 }
 
 /** Takes snapshots of volumes, one per volume and plan, or one per attempt. */
@@ -67,6 +69,11 @@ export class Snapshots {
     return this.#take({ volume, plan, node, part: 'root', tags, per: this.#settings.per }, call);
   }
 
+  /** Finds this attempt's snapshot of any volume of a node, or takes it. */
+  takeBeforeScript(of: Pick<Taken, 'node' | 'part' | 'plan' | 'volume'>, call: Call): Promise<Outcome> {
+    return this.#take({ ...of, tags: {}, per: 'attempt', before: 'a script' }, call);
+  }
+
   async #take(taken: Taken, call: Call): Promise<Outcome> {
     const { ec2, ec2Reads, site, now } = this.#parts;
     const { volume, plan, per } = taken;
@@ -94,7 +101,10 @@ export class Snapshots {
     }
   }
 
-  #command({ volume, plan, node, part, tags: more }: Taken, { token }: Call): CreateSnapshotCommand {
+  #command(
+    { volume, plan, node, part, tags: more, before = 'its replacement' }: Taken,
+    { token }: Call,
+  ): CreateSnapshotCommand {
     const { site, now } = this.#parts;
     const keepUntil = new Date(now() + this.#settings.keepSnapshotsMs).toISOString();
     const tags = {
@@ -108,7 +118,7 @@ export class Snapshots {
     };
     return new CreateSnapshotCommand({
       VolumeId: volume,
-      Description: `${node} of ${site.environment}/${site.cluster} before its replacement`,
+      Description: `${node} of ${site.environment}/${site.cluster} before ${before}`,
       TagSpecifications: [{ ResourceType: 'snapshot', Tags: toTags(tags) }],
     });
   }

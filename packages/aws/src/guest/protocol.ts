@@ -58,7 +58,7 @@ const disk = z.object({ bytes: z.number().positive(), freeBytes: z.number().nonn
 const crashLogLength = 1_000;
 
 /** Redacts before it shortens, because a credential is recognized by the text before it. It keeps whole words, for the same reason. */
-function quoteCrash(log: string): string {
+export function quoteLogEnd(log: string): string {
   const text = redactLog(log, [], Infinity);
   return text.length > crashLogLength ? text.slice(-crashLogLength).replace(/^\S*/, '…') : text;
 }
@@ -78,7 +78,7 @@ export async function removeSecrets(text: string, readSecrets: ReadSecrets | und
 /** Reads a status script's report of a crash. */
 export const crashSchema: z.ZodType<ServiceCrash> = z.object({
   kind: z.enum(['failed', 'restarting']),
-  log: z.string().transform(quoteCrash),
+  log: z.string().transform(quoteLogEnd),
 });
 
 /** Validates the output of the status script. A missing line in the identity file gives an empty string. */

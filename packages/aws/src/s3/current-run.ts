@@ -8,7 +8,7 @@ import { parseRecord } from './stored-record.js';
 export interface RunRecord {
   /** Name of the journal. */
   readonly run: string;
-  readonly intent: 'create' | 'upgrade' | 'heal' | 'scale' | 'rollback';
+  readonly intent: 'create' | 'upgrade' | 'heal' | 'scale' | 'rollback' | 'restart';
   readonly release: string;
   readonly by: string;
   /** When the run began (ISO 8601). */
@@ -17,11 +17,11 @@ export interface RunRecord {
   readonly from?: { readonly release: string; readonly imageId: string };
   /** Set if this run changes no node's image. `from` is then carried over from the last run that did. */
   readonly keepsImage?: true;
-  /** The operation that began the run. A rotation replaces nodes with the intent `upgrade`. Absent in the runs of earlier versions. */
+  /** The operation that began the run. A rotation replaces nodes with the intent `upgrade`, and the restart of an unhealthy member has the intent `heal`. Absent in the runs of earlier versions. */
   readonly purpose?: RunPurpose;
 }
 
-const purposes = ['creation', 'repair', 'resize', 'rollback', 'rotation', 'upgrade'] as const;
+const purposes = ['creation', 'repair', 'resize', 'restart', 'rollback', 'rotation', 'upgrade'] as const;
 
 /** The operation that a run belongs to. */
 export type RunPurpose = (typeof purposes)[number];
@@ -30,7 +30,7 @@ const recordSchema: z.ZodType<RunRecord> = z.object({
   run: z.string().regex(/^[a-z0-9-]+$/),
   // Earlier versions stored the intent `rotation`, together with that purpose.
   intent: z
-    .enum(['create', 'upgrade', 'heal', 'scale', 'rollback', 'rotation'])
+    .enum(['create', 'upgrade', 'heal', 'scale', 'rollback', 'restart', 'rotation'])
     .transform((intent) => (intent === 'rotation' ? 'upgrade' : intent)),
   release: z.string().min(1),
   by: z.string(),

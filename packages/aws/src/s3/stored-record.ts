@@ -24,8 +24,9 @@ export function parseRecord<Value>(
   where: string,
   text: string,
   schema: z.ZodType<Value>,
+  latestVersion = 1,
 ): ParsedRecord<Value> {
-  const parsed = tryParseRecord(where, text, schema);
+  const parsed = tryParseRecord(where, text, schema, latestVersion);
   if (parsed.kind === 'parsed') return parsed;
   throw new Error(`${where} is damaged: ${parsed.because}.`);
 }

@@ -1,14 +1,8 @@
 import { preamble } from './preamble.js';
 
-/**
- * A script that starts the node's other services (such as Sentinel) and then the member, after changing each one's data to its user on this
- * instance. A unit that keeps restarting counts as failed.
- */
-export const startScript: string = `${preamble}
-require_unit() { [ "$(property LoadState)" != not-found ] || answer refused "its image has no service $unit"; }
-tries=0
+/** A shell function that starts a unit, and waits up to 8 s for all units together. One that keeps restarting counts as failed. */
+export const startUnit = `tries=0
 start_unit() {
-  give_data
   # systemd ignores the start of a unit that is still active.
   ! is_dead || stop_unit 5
   [ "$(state_of)" != active ] || return 0
@@ -31,8 +25,17 @@ start_unit() {
   [ "$now" != failed ] || answer refused "$unit did not start: $(last_words)"
   answer again "$unit is still $(state_of)"
 }
+`;
+
+/**
+ * A script that starts the node's other services (such as Sentinel) and then the member, after changing each one's data to its user on this
+ * instance.
+ */
+export const startScript: string = `${preamble}
+require_unit() { [ "$(property LoadState)" != not-found ] || answer refused "its image has no service $unit"; }
+${startUnit}give_and_start() { give_data; start_unit; }
 each_unit require_unit
 [ "$(data_on)" = "$volume" ] || answer again "$data lies on $(data_on), not on $volume"
-each_unit start_unit
+each_unit give_and_start
 answer done
 `.trimStart();

@@ -40,6 +40,7 @@ export {
   type PreflightFinding,
   type RehearseOptions,
   type RenewalMode,
+  type RestartOptions,
   type StatusFinding,
   type LossOptions,
   type RolloutOptions,

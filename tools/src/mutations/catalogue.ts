@@ -63,6 +63,7 @@ import { throttlingInvariants } from './data/throttling.js';
 import { volumeInvariants } from './data/volumes.js';
 import { drillInvariants } from './data/drill.js';
 import { monitoringInvariants } from './data/monitoring.js';
+import { restartInvariants } from './data/restarts.js';
 import { workloadInvariants } from './data/workloads.js';
 import { checkPointRules } from './engine/check-point-rules.js';
 import { checkResultRules } from './engine/check-result-rules.js';
@@ -72,6 +73,7 @@ import { monitorRules } from './engine/monitor-rules.js';
 import { moveRules } from './engine/move-rules.js';
 import { planRules } from './engine/plan-rules.js';
 import { repairRules } from './engine/repair-rules.js';
+import { restartRules } from './engine/restart-rules.js';
 import { rootRules } from './engine/root-rules.js';
 import { runRules } from './engine/run-rules.js';
 import { takeDownRules } from './engine/take-down-rules.js';
@@ -97,6 +99,7 @@ export const engineRules: readonly Mutation[] = [
   ...checkPointRules,
   ...checkResultRules,
   ...monitorRules,
+  ...restartRules,
 ];
 
 /** The data invariants of docs/design/invariants.md. */
@@ -167,6 +170,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...monitoringInvariants,
   ...localSecretInvariants,
   ...revokedLoginInvariants,
+  ...restartInvariants,
 ];
 
 /** All mutation tests, with their rule names prefixed by `engine: ` or `data/ID: `. */

@@ -112,6 +112,7 @@ export const soakParts: Parts = {
     'e2e/src/own-cluster/output-plugins.',
     'e2e/src/own-cluster/resize.',
     'e2e/src/own-cluster/resize-faults.',
+    'e2e/src/own-cluster/restart.',
     'e2e/src/own-cluster/rotation.',
     'e2e/src/released/',
   ],

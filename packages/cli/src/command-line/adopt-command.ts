@@ -69,7 +69,7 @@ const options: readonly Option[] = [
 export function adoptCommand(program: Command, invocation: MoultInvocation): void {
   const command = program
     .command('adopt <name>')
-    .description('check an existing cluster and record it for upgrades, without changing it');
+    .description('check an existing cluster and record it for restarts and upgrades, without changing it');
   for (const option of options) command.addOption(option);
   command.addHelpText('after', exampleText('moult', 'adopt', 'orders --tag Role=orders'));
   withConfigFlags(command, adoptedSettings).action(async (name: string, flags: AdoptOptions) => {

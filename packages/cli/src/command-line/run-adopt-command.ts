@@ -2,17 +2,17 @@ import { posix } from 'node:path';
 import type { InstanceSelection } from '@moult/aws/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import {
-  adopt,
-  loadAdoptableService,
-  checkBeforeMove,
-  readTextFile,
   type Account,
-  withAdoptedAccount,
+  adopt,
   adoptedHints,
+  checkBeforeMove,
+  loadAdoptableService,
   moveRootData,
-  surveyCluster,
   readTerraformState,
+  readTextFile,
+  surveyCluster,
   type TerraformInstances,
+  withAdoptedAccount,
 } from '@moult/operator/internal';
 import { CommandStopped, askYesOrNo } from '@moult/operator/internal/output';
 import type { AdoptOptions } from './adopt-command.js';
@@ -61,7 +61,7 @@ export async function runAdoptCommand(
     const confirm = (question: string): Promise<boolean> =>
       confirmOnTerminal(question, { yes: options.yes === true, next: `${hints.again.text} --yes`, prompt });
     const adoption = { name, terraform: options.terraform ?? null, state, ask };
-    let { terraform } = adoption;
+    let terraform: Parameters<typeof adopt>[1]['terraform'] = adoption.terraform;
     if (options.moveData === true) {
       const before = await surveyCluster(account, { ...asked, rootData: 'to-move' });
       const checked = await checkBeforeMove(account, adoption, before);

@@ -136,9 +136,9 @@ function checkInstances(
       rootData: 'to-move',
     });
     refuseCreated(name, survey.instances);
-    // A loss that the operator can accept is left to `adopt`, which has the option for it.
+    // A finding that blocks only some strategies says nothing about the description, and is left to `adopt`.
     const findings = survey.findings.map((one) =>
-      one.loss === undefined ? one : ({ ...one, kind: 'warning' } as const),
+      one.strategies === undefined || one.kind !== 'refused' ? one : ({ ...one, kind: 'warning' } as const),
     );
     const warnings = printTraces([...traces.values()], options);
     for (const warning of warnings) account.say(terminalLine(`! ${warning}`));

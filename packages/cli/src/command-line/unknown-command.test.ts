@@ -25,6 +25,7 @@ test.each([
   ['infra-v1 upgrad', 'Did you mean upgrade?'],
   ['moult deploy prod', 'moult apply ENV'],
   ['moult resize prod', 'Change nodes'],
+  ['moult reboot prod', '--reboot'],
   ['moult validate', 'moult list'],
   ['infra-v1 deploy', 'The command upgrade'],
   ['moult cluster deploy orders', 'The command upgrade'],

@@ -24,11 +24,7 @@ const hints: readonly { readonly words: readonly string[]; readonly use: string;
     use: 'renew-certificates',
     says: 'The command renew-certificates rotates passwords with --passwords.',
   },
-  {
-    words: ['restart'],
-    use: 'replace',
-    says: 'Moult does not restart nodes. The command replace gives a node a new instance, and keeps its data.',
-  },
+  { words: ['reboot'], use: 'restart', says: 'The command restart reboots the nodes with --reboot.' },
 ];
 
 /** Safety rule: a guess never suggests a command that destroys something, because a user may paste it unread. */
@@ -50,11 +46,10 @@ export function explainUnknownCommand(
   if (names.includes(next))
     return `${unknown}\nThe command comes first: ${[launcher, next, word, ...rest].join(' ')}`;
   if (hints.some(({ words }) => words.includes(word))) return unknown;
-  const nearest = findNearest(
-    word,
-    names.filter((name) => !destructive.has(name)),
-  );
-  return nearest === undefined ? unknown : `${unknown}\n(Did you mean ${nearest}?)`;
+  const nearest = findNearest(word, names);
+  return nearest === undefined || destructive.has(nearest)
+    ? unknown
+    : `${unknown}\n(Did you mean ${nearest}?)`;
 }
 
 /** Makes a group of commands explain an unknown one, instead of Commander's own guess. */

@@ -65,6 +65,12 @@ async function adopted(
   return { code, lines: account.lines, store, record };
 }
 
+/** The recorded blockers, each with its strategies. */
+async function listBlockers(adoption: ReturnType<typeof adopted>) {
+  const { blockers = [] } = (await (await adoption).record()) ?? {};
+  return blockers.map(({ reason, strategies }) => [reason, ...strategies].join(' '));
+}
+
 test('after confirmation, the record has the IDs, and the verified host keys are stored by root volume', async () => {
   const { code, record, store, lines } = await adopted();
   expect(code).toBe(0);
@@ -90,6 +96,31 @@ test('with a blocker, there is no prompt and nothing is written', async () => {
   expect(store.objects.size).toBe(0);
 });
 
+test('a finding blocks only its strategies, and is recorded without the line that it quotes', async () => {
+  const findings = [
+    { kind: 'refused', reason: 'data-on-root', says: 'on root.', next: 'Move it.', strategies: ['upgrade'] },
+    {
+      kind: 'refused',
+      reason: 'boot-script-destroys-data',
+      says: 'rc.local formats a disk: "mkfs hunter2".',
+      strategies: ['reboot'],
+    },
+  ] as const;
+  const adoption = adopted({ survey: () => Promise.resolve({ ...healthy, findings }) });
+  expect(await listBlockers(adoption)).toEqual(['data-on-root upgrade', 'boot-script-destroys-data reboot']);
+  const { lines, record, store } = await adoption;
+  expect(lines.filter((line) => line.includes(' be used'))).toEqual([
+    '✓ restart can be used',
+    'restart --reboot cannot be used yet:',
+    '✓ restart --run can be used',
+    'upgrade cannot be used yet:',
+  ]);
+  expect(lines.join('\n')).toContain('upgrade cannot be used yet:\n  ✗ on root.\n      Move it.');
+  expect(lines.at(-1)).toMatch(/ restart$/);
+  expect((await record())?.version).toBe(2);
+  expect(store.objects.get('moult/_adopted/kv/cluster.json')).not.toContain('hunter2');
+});
+
 test('without confirmation nothing is written', async () => {
   const { code, store } = await adopted({ confirm: () => Promise.resolve(false) });
   expect(code).toBe(1);
@@ -106,7 +137,15 @@ test('a name that is taken, and instances of another adopted cluster, are refuse
   expect(lines).toContain('✗ i-a, i-b, i-c belong to the adopted cluster kv.');
 });
 
-test('an even number of nodes is refused unless the service has no leader', async () => {
+test('four voters are accepted, because they can spare one', async () => {
+  const nodes = [...found.nodes, ...found.nodes.slice(0, 1).map((one) => ({ ...one, name: 'd' }))];
+  const { code } = await adopted({
+    survey: () => Promise.resolve({ ...healthy, found: { ...found, nodes } }),
+  });
+  expect(code).toBe(0);
+});
+
+test('two nodes are refused unless the service has no leader', async () => {
   const two = { ...found, nodes: found.nodes.slice(0, 2) };
   const { code } = await adopted({ survey: () => Promise.resolve({ ...healthy, found: two }) });
   expect(code).toBe(4);
@@ -122,10 +161,12 @@ test('an invalid name is refused before the survey', async () => {
 });
 
 // Safety rule: Terraform's next apply replaces every instance whose image differs from its configuration.
-test('adoption is refused if Terraform would replace the nodes, or if that is unknown', async () => {
+test('upgrades are refused if Terraform would replace the nodes, or if that is unknown', async () => {
   const asked = { terraform: null } as const;
-  await expect(adopted(asked)).rejects.toMatchObject({ exitCode: 1 });
-  await expect(adopted({ ...asked, answers: [true, false] })).rejects.toMatchObject({ exitCode: 4 });
+  expect(await listBlockers(adopted(asked))).toEqual(['terraform-use-unknown upgrade']);
+  expect(await listBlockers(adopted({ ...asked, answers: [true, false] }))).toEqual([
+    'terraform-would-replace upgrade',
+  ]);
   const { record, lines } = await adopted({ ...asked, answers: [true, true] });
   expect((await record())?.terraform).toBe('ignores-ami');
   expect(lines).toContain('        ignore_changes = [ami, root_block_device]');
@@ -134,7 +175,7 @@ test('adoption is refused if Terraform would replace the nodes, or if that is un
 
 test('a Terraform state that contains the instances overrides --terraform none', async () => {
   const state = { instances: new Map([['i-a', 'aws_instance.a']]), attached: new Set(['vol-a', 'vol-data']) };
-  await expect(adopted({ state })).rejects.toMatchObject({ exitCode: 1 });
+  expect(await listBlockers(adopted({ state }))).toEqual(['terraform-use-unknown upgrade']);
   const { record } = await adopted({ state, terraform: 'ignores-ami' });
   expect((await record())?.terraform).toBe('ignores-ami');
 });

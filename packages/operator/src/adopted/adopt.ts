@@ -12,36 +12,31 @@ import {
 import { saveRoute } from './cluster/saved-route.js';
 import { dropInLines, ofAllNodes } from './image-requirements.js';
 import { inheritRoots, openPins } from './remembered-roots.js';
-import { type Finding, findingLines, obstacleReasons } from './survey/finding.js';
+import { type Finding, obstacleReasons, type Strategy } from './survey/finding.js';
 import type { ClusterSurvey } from './survey/survey-cluster.js';
 import { surveyLines, withMemberNames } from './survey/survey-lines.js';
 import {
   howToImport,
-  ignoreLines,
   importBlocks,
   judgeTerraform,
   type TerraformInstances,
 } from './survey/terraform-state.js';
 import { CommandFailed } from '@moult/service';
 import { CommandStopped, reportOutcome } from '../messages/outcome.js';
+import { describeFindings, describeStrategies, listUsable, recordBlockers } from './strategies.js';
+import { determineTerraformUse, requireTerraformUse, type TerraformRequest } from './terraform-use.js';
 
 /** The input of `moult adopt`. */
-export interface AdoptRequest {
+export interface AdoptRequest extends TerraformRequest {
   readonly name: string;
   /** Inspects the cluster. */
   readonly survey: () => Promise<ClusterSurvey>;
-  /** Whether Terraform manages the instances; null to prompt. */
-  readonly terraform: AdoptedCluster['terraform'] | null;
-  /** Terraform's state, if it was given. */
-  readonly state: TerraformInstances | null;
   /** Set if `--move-data` has just moved the data to new volumes, which are not yet in Terraform's state. */
   readonly dataMoved?: true;
   /** Terraform's state from before the data was moved. */
   readonly stateBefore?: TerraformInstances | null;
   /** Asks whether to write the record. */
   readonly confirm: (question: string) => Promise<boolean>;
-  /** A prompt that `--yes` does not skip; null without a terminal. */
-  readonly ask: ((question: string) => Promise<boolean>) | null;
 }
 
 /** The output of `adopt --json`. */
@@ -50,64 +45,92 @@ export interface Adoption {
   readonly cluster: AdoptedCluster | null;
   readonly members: ClusterSurvey['members'];
   readonly findings: readonly Finding[];
+  /** The strategies that the cluster can use. */
+  readonly strategies: readonly Strategy[];
 }
 
 /**
  * Surveys a cluster that Moult did not create, prints the findings, and records the cluster after confirmation. The cluster is not changed.
  *
- * @throws {CommandStopped} with the findings, if Moult cannot upgrade the cluster as it is or the operator declines.
+ * @throws {CommandStopped} with the findings, if the cluster can use no strategy or the operator declines.
  */
 export async function adopt(account: Account, request: AdoptRequest): Promise<Adoption> {
-  const { say, hints } = account;
+  const { say } = account;
   const name = await freeName(account, request.name);
   const survey = await request.survey();
   const further = await collectFurtherFindings(account, survey, request.state);
-  const findings = withMemberNames(survey, [...survey.findings, ...further]);
-  for (const line of [...surveyLines(survey), ...findingLines(findings)]) say(line);
-  const describeEnd = (cluster: AdoptedCluster | null, adopted: boolean): Adoption => ({
-    adopted,
-    cluster,
-    members: survey.members,
-    findings,
-  });
-  if (survey.found === null || findings.some(({ kind }) => kind === 'refused')) {
+  const surveyed = withMemberNames(survey, [...survey.findings, ...further]);
+  for (const line of [...surveyLines(survey), ...describeFindings(surveyed)]) say(line);
+  if (survey.found === null || listUsable(surveyed).length === 0) {
     const lines = ['nothing was written: fix what is marked ✗, and adopt it again'];
-    throw new CommandStopped(
-      'refused',
-      { lines, reasons: obstacleReasons(findings) },
-      describeEnd(null, false),
-    );
+    const result = describeAdoption(survey, surveyed, null);
+    throw new CommandStopped('refused', { lines, reasons: obstacleReasons(surveyed) }, result);
   }
-  const terraform = await determineTerraformUse(account, request);
-  if (terraform !== 'none' && request.state === null && request.dataMoved !== true)
-    say(
-      'not checked: whether the data volumes are separate Terraform resources; to check, pass the output of terraform state pull as --terraform-state FILE',
-    );
-  const cluster = adoptedSchema.parse({ version: 1, name, ...survey.found, terraform });
-  if (!(await request.confirm(question(cluster)))) {
-    throw new CommandStopped(
-      'declined',
-      { lines: ['nothing was written'], reasons: ['declined'] },
-      describeEnd(cluster, false),
-    );
-  }
+  const { terraform, blocker } = await checkTerraformUse(account, request, surveyed);
+  const findings = [...surveyed, ...(blocker === undefined ? [] : [blocker])];
+  for (const line of describeStrategies(findings)) say(line);
+  const cluster = adoptedSchema.parse({ name, ...survey.found, terraform, ...recordBlockers(findings) });
+  const isUpgradable = listUsable(findings).includes('upgrade');
+  const result = describeAdoption(survey, findings, cluster);
+  if (!(await request.confirm(question(cluster, isUpgradable))))
+    throw new CommandStopped('declined', { lines: ['nothing was written'], reasons: ['declined'] }, result);
   await write(account, cluster, survey);
-  say(
-    request.dataMoved === true
-      ? `${name} is adopted: its record is in the state bucket`
-      : `${name} is adopted: its record is in the state bucket, and the cluster was not changed`,
-  );
-  for (const line of [
-    ...newVolumeLines(survey, cluster, request.stateBefore ?? null),
-    ...imageLines(cluster),
-  ])
-    say(line);
-  reportOutcome(account, { lines: [], next: hints.other('plan', '--image ami-…') });
-  return describeEnd(cluster, true);
+  sayAdopted(account, request, { survey, cluster, isUpgradable });
+  return { ...result, adopted: true };
 }
 
-function question(cluster: AdoptedCluster): string {
-  const files = ofAllNodes(cluster).files.length === 0 ? '' : ', and carry the listed files over in upgrades';
+/** Asks about Terraform only if nothing else keeps the cluster from being upgraded, because restarts do not concern it. */
+async function checkTerraformUse(
+  account: Account,
+  request: AdoptRequest,
+  findings: readonly Finding[],
+): ReturnType<typeof determineTerraformUse> {
+  const mayUpgrade = listUsable(findings).includes('upgrade');
+  const use = await determineTerraformUse(account, { ...request, ask: mayUpgrade ? request.ask : null });
+  if (use.terraform === 'ignores-ami' && mayUpgrade && request.state === null && request.dataMoved !== true)
+    account.say(
+      'not checked: whether the data volumes are separate Terraform resources; to check, pass the output of terraform state pull as --terraform-state FILE',
+    );
+  return use;
+}
+
+/** Prints what follows an adoption. */
+function sayAdopted(
+  account: Account,
+  { dataMoved, stateBefore = null }: AdoptRequest,
+  adopted: {
+    readonly survey: ClusterSurvey;
+    readonly cluster: AdoptedCluster;
+    readonly isUpgradable: boolean;
+  },
+): void {
+  const { say, hints } = account;
+  const { survey, cluster, isUpgradable } = adopted;
+  const unchanged = dataMoved === true ? '' : ', and the cluster was not changed';
+  say(`${cluster.name} is adopted: its record is in the state bucket${unchanged}`);
+  for (const line of newVolumeLines(survey, cluster, stateBefore)) say(line);
+  for (const line of isUpgradable ? imageLines(cluster) : []) say(line);
+  const next = isUpgradable ? hints.other('plan', '--image ami-…') : hints.other('restart');
+  reportOutcome(account, { lines: [], next });
+}
+
+function describeAdoption(
+  { members }: ClusterSurvey,
+  findings: readonly Finding[],
+  cluster: AdoptedCluster | null,
+): Adoption {
+  return {
+    adopted: false,
+    cluster,
+    members,
+    findings,
+    strategies: cluster === null ? [] : listUsable(findings),
+  };
+}
+
+function question(cluster: AdoptedCluster, isUpgradable: boolean): string {
+  const carries = isUpgradable && ofAllNodes(cluster).files.length > 0;
+  const files = carries ? ', and carry the listed files over in upgrades' : '';
   return `Adopt these ${String(cluster.nodes.length)} nodes as ${cluster.name}${files}?`;
 }
 
@@ -137,7 +160,7 @@ export async function checkBeforeMove(
     data.flatMap(({ volume }) => (moved.has(volume) ? [] : [volume])),
   );
   const further = await collectFurtherFindings(account, survey, request.state, attached);
-  const terraform = await determineTerraformUse(account, request);
+  const terraform = await requireTerraformUse(account, request);
   if (terraform !== 'none' && request.state === null)
     throw CommandFailed.of(
       'terraform-state-required',
@@ -163,7 +186,7 @@ async function freeName({ clients, stateBucket, hints }: Account, text: string):
   throw CommandFailed.of(
     'already-adopted',
     4,
-    `An adopted cluster named ${parsed.data} already exists.`,
+    `An adopted cluster named ${parsed.data} already exists. To adopt it again, first run: ${hints.other('release').text}`,
     hints.other('status'),
   );
 }
@@ -206,9 +229,10 @@ function takenBy(other: AdoptedCluster | null, instances: readonly string[]): re
       ];
 }
 
+/** Two voters cannot spare one. */
 function evenCount(count: number): readonly Finding[] {
-  if (count === 0 || count % 2 === 1) return [];
   const tolerance = toleranceOf(count);
+  if (count === 0 || count % 2 === 1 || tolerance > 0) return [];
   return [
     {
       kind: 'refused',
@@ -216,38 +240,6 @@ function evenCount(count: number): readonly Finding[] {
       says: describeRefusal({ kind: 'even-count', count, tolerance }),
     },
   ];
-}
-
-/**
- * Determines whether Terraform manages the instances. Its next apply would replace any instance whose image differs from the configuration.
- * @throws {CommandFailed} (4) if Terraform does not ignore the image, (1) if there is no terminal to prompt on.
- */
-async function determineTerraformUse(
-  { say, hints }: Pick<Account, 'say' | 'hints'>,
-  { terraform, state, ask }: Pick<AdoptRequest, 'ask' | 'state' | 'terraform'>,
-): Promise<AdoptedCluster['terraform']> {
-  if (terraform !== null && !(terraform === 'none' && state !== null)) return terraform;
-  if (ask === null) {
-    const says =
-      'Does Terraform manage the instances? Use --terraform none, or --terraform ignores-ami once they have ignore_changes = [ami, root_block_device].';
-    throw CommandFailed.of('terraform-use-unknown', 1, says, hints.again);
-  }
-  if (state === null && !(await ask('Does Terraform manage these instances?'))) return 'none';
-  const resources = [...(state?.instances.values() ?? [])].join(', ');
-  say(
-    'Terraform may replace an instance whose image or root volume differs from its configuration. Add this, and apply it:',
-  );
-  for (const line of ignoreLines) say(`    ${line}`);
-  say(
-    'Data volumes must be separate resources (aws_ebs_volume, aws_volume_attachment), not ebs_block_device.',
-  );
-  if (await ask(`Is this in place${resources === '' ? '' : ` for ${resources}`}?`)) return 'ignores-ami';
-  throw CommandFailed.of(
-    'terraform-would-replace',
-    4,
-    'Nothing was written: Terraform would replace the nodes.',
-    hints.again,
-  );
 }
 
 /** Instructions for importing the new data volumes into Terraform. `before` is its state from before they were created. Pure. */

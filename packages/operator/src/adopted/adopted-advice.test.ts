@@ -32,6 +32,7 @@ test('the repair of a machine is left to the operator, and the next command only
   expect(await advise(scenario)).toEqual({ repair: { out: [], problems: [] } });
   breakNode(scenario, 'kv-2', 'stopped');
   const { repair } = await advise(scenario);
-  expect(repair.problems).toEqual([expect.stringMatching(/^Decide how to repair kv-2,/)]);
+  expect(repair.problems.slice(1)).toEqual([expect.stringMatching(/ restart .*kv-2$/)]);
+  expect(repair.problems.slice(0, 1)).toEqual([expect.stringMatching(/^Decide how to repair kv-2,/)]);
   expect(repair.next?.text).toMatch(/ logs .*kv-2/);
 });

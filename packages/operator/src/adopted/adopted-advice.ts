@@ -40,6 +40,9 @@ function findRepair(hints: CommandHints, progress: Progress, seen: Observation):
     out,
     problems: [
       `Decide how to repair ${broken.join(', ')}, because Moult replaces no instance of an adopted cluster.`,
+      ...(isOver
+        ? [`Once the cause is fixed, restart it with: ${hints.other('restart', broken.join(' ')).text}`]
+        : []),
     ],
     next: hints.other('logs', `${broken[0]} --since 15m`),
     cure: 'in-place',
@@ -99,6 +102,7 @@ function isSilent(seen: Observation, node: string): boolean {
 /** The journal shows which nodes have the new root volume, because two images may have the same service version. */
 function findDifferences(hints: CommandHints, { plan, phase, subjects }: Progress): Differences | undefined {
   if (plan === null || phase.kind !== 'finished' || phase.outcome !== 'aborted') return undefined;
+  if (plan.strategy === 'restart') return undefined;
   const remaining = plan.moves
     .map(({ node }) => node)
     .filter((node) => subjects[node]?.stage !== 'proven' || subjects[node].root?.course === 'back');

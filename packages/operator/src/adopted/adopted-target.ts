@@ -18,25 +18,18 @@ import { refuseWithoutOldRoot, type RolloutTarget } from './choose-image.js';
 import type { Account } from './cluster/account.js';
 import type { AdoptedCluster } from './cluster/record.js';
 import { mayLose } from '../rollout/state-at-risk.js';
+import type { AdoptedSession } from './adopted-session.js';
 import { findObstacles, findRevokedImage, refusingChangedUserData } from './find-obstacles.js';
 import { findGroupBlockers } from './group-blockers.js';
 import { pruneAdopted } from './old-snapshots.js';
-import type { AdoptedConnection } from './open-adopted.js';
 import { refuseUnsavedFiles } from './refuse-unsaved-files.js';
 import { loadKnownRoots } from './remembered-roots.js';
+import { guardRestarts } from './restart-blockers.js';
+import { removeScript } from './restart-script.js';
 import { restoreLines, rollbackCautions } from './rollback-limits.js';
 import { findingLines, obstacleReasons } from './survey/finding.js';
 import { areAllNodesBack, suspendingBeforeStop, withGroupsSuspended } from './suspended-groups.js';
 import { runRecordsOf } from './with-adopted-lease.js';
-
-/** An adopted cluster with open connections, and its AWS account. */
-export interface AdoptedSession {
-  readonly account: Account;
-  readonly cluster: AdoptedCluster;
-  readonly opened: AdoptedConnection;
-  /** The names of the state that the operator has accepted to lose, with `--accept-loss`. */
-  readonly acceptedLosses?: readonly string[] | undefined;
-}
 
 const strategy = 'replace-root-volume';
 
@@ -124,13 +117,23 @@ export function adoptedDeployment(session: AdoptedSession): Deployment {
       ];
       const checked = refusingChangedUserData(ports.guests, { intent: plan.intent, obstacles, cluster });
       const guests = suspendingBeforeStop(checked, account, cluster);
+      const restarts = ports.restarts && { restarts: guardRestarts(ports.restarts, session, plan) };
       // Opens the write probe's client before the run starts: some services first create a table for it, and that delay would be reported
       // as downtime.
-      if (plan.intent === 'upgrade')
+      if (plan.intent === 'upgrade' || plan.intent === 'restart')
         await opened.writer?.(cluster.nodes[0]?.name ?? '').catch(() => undefined);
       const markerWrites = opened.markerWrites?.(plan.hash);
       const ended = await withGroupsSuspended(account, cluster, {
-        work: () => work({ ports: { ...ports, guests }, writer: opened.writer?.bind(opened), markerWrites }),
+        work: async () => {
+          const end = await work({
+            ports: { ...ports, guests, ...restarts },
+            writer: opened.writer?.bind(opened),
+            markerWrites,
+          });
+          if (end.kind === 'finished' && plan.inPlace?.script !== undefined)
+            await removeScript(account, cluster);
+          return end;
+        },
         isOver: (end) => areAllNodesBack(end, allHealthy),
       });
       await settleLocalSnapshots(join(account.folder, cluster.name), ended, account.say);
@@ -190,7 +193,8 @@ function describeAcceptedImage(
     : [];
 }
 
-function nodesOf({ nodes }: AdoptedCluster): readonly NodeSpec[] {
+/** The nodes of an adopted cluster in the engine's format. Pure. */
+export function nodesOf({ nodes }: AdoptedCluster): readonly NodeSpec[] {
   return nodes.map(({ name, zone, volume, address }) => ({ name, zone, volume, address }));
 }
 
@@ -210,7 +214,7 @@ async function refuseObstacles(account: Account, cluster: AdoptedCluster): Promi
  * Refuses to plan if no member responds, because the planner cannot tell a cluster that is down from one that this machine cannot reach.
  * @throws {CommandFailed} (4) with the reason for each member.
  */
-function refuseUnreachable({ hints, via }: Account, { service, guests }: Observation): void {
+export function refuseUnreachable({ hints, via }: Account, { service, guests }: Observation): void {
   const silent = service.members.flatMap(({ node, answer }) =>
     answer.kind === 'silent' ? [{ node, ...answer }] : [],
   );

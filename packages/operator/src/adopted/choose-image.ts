@@ -4,6 +4,7 @@ import { CommandFailed } from '@moult/service';
 import { cautionLine } from '../messages/plan-lines.js';
 import type { Account } from './cluster/account.js';
 import type { AdoptedCluster } from './cluster/record.js';
+import { requireUpgradable } from './strategies.js';
 
 /** An image, and the version that members must report with it. */
 export interface RolloutTarget {
@@ -15,14 +16,16 @@ export interface RolloutTarget {
 }
 
 /**
- * Finds an image by id, name or SSM parameter, and checks that every instance can boot it.
+ * Finds an image by id, name or SSM parameter, and checks that the cluster can be upgraded and that every instance can boot it.
  * @throws {CommandFailed} with every incompatibility.
  */
 export async function chooseAdoptedImage(
-  { clients, say }: Account,
+  account: Account,
   cluster: AdoptedCluster,
   said: string,
 ): Promise<Image> {
+  const { clients, say } = account;
+  requireUpgradable(account, cluster);
   const [found, instances] = await Promise.all([
     findNamedImage(clients, said),
     readInstanceRequirements(clients.ec2Reads, cluster),
@@ -50,7 +53,7 @@ export function previousTarget({ plan, phase }: Progress): Required<RolloutTarge
     // A rollback cannot be rolled back, because that would reinstall the image that the operator rejected.
     throw CommandFailed.of('nothing-to-roll-back', 4, 'The last run was already a rollback.');
   }
-  const before = listPreviousTargets(plan?.moves ?? []);
+  const before = listPreviousTargets(listUndoableMoves(plan));
   const [common] = before;
   if (plan === null || common === undefined)
     throw CommandFailed.of(
@@ -66,6 +69,20 @@ export function previousTarget({ plan, phase }: Progress): Required<RolloutTarge
   );
   const others = targets.filter((one) => one.image !== image || one.serviceVersion !== serviceVersion);
   return toRollbackTarget(image, serviceVersion, others);
+}
+
+/**
+ * The moves that replaced a root volume.
+ * @throws {CommandFailed} (4) after a script.
+ */
+function listUndoableMoves(plan: Plan | null): Plan['moves'] {
+  if (plan?.inPlace?.script !== undefined)
+    throw CommandFailed.of(
+      'nothing-to-roll-back',
+      4,
+      'The last run changed the nodes with a script, which only another script can undo.',
+    );
+  return plan === null || plan.strategy === 'restart' ? [] : plan.moves;
 }
 
 /** Oldest version first. Safety rule: the image of a node that was unhealthy counts only if no other is known, because it may be faulty. */

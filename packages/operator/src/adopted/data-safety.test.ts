@@ -67,7 +67,7 @@ test('an adopted cluster’s run does not begin if another one began after it wa
 
 /** A survey of a cluster whose only node has its data on the root volume. */
 function rootDataSurvey(findings: readonly object[]): ClusterSurvey {
-  const node = { name: 'kv-1', instance: 'i-1', volume: 'vol-root' };
+  const node = { name: 'kv-1', instance: 'i-1', volume: 'vol-root', mount: { at: '/' } };
   const login = { user: 'admin', keyPair: null, reachedAt: 'private' };
   const found = { service: 'etcd', unit: 'etcd', login, nodes: [node] };
   const survey = { found, findings, instances: [{ root: 'vol-root' }], members: [], hostKeys: new Map() };

@@ -18,7 +18,8 @@ import { sayUnencryptedSnapshots } from '../rollout/local-snapshots.js';
 import type { Described } from '../rollout/managed-cluster.js';
 import { listMemberFindings } from '../rollout/member-findings.js';
 import { adviseOnAdopted } from './adopted-advice.js';
-import { type AdoptedSession, observeAdopted } from './adopted-target.js';
+import type { AdoptedSession } from './adopted-session.js';
+import { observeAdopted } from './adopted-target.js';
 import { describeExpiry, findUnreadCertificates } from './certificate-ends.js';
 
 /** Prints the health of every member of an adopted cluster. Returns its record and the members' answers. */
@@ -105,6 +106,7 @@ function emptyStartOf(
   const guest = guests.find((one) => one.instance === instance)?.answer;
   // Files that show that the member started without its data count only on a new root volume, because the old one may hold such files from
   // long before the run.
-  if (guest?.kind !== 'answered' || subject?.stage !== 'out' || guest.root === subject.root?.old) return null;
+  if (guest?.kind !== 'answered' || subject?.stage !== 'out') return null;
+  if (subject.root === undefined || guest.root === subject.root.old) return null;
   return guest.emptyStart === undefined ? null : `not healthy: ${guest.emptyStart}`;
 }

@@ -14,7 +14,7 @@ import type { AdoptedCluster } from './cluster/record.js';
 import { loadAdoptableServices } from './cluster/services.js';
 import { type Finding, findingLines } from './survey/finding.js';
 
-/** Finds blockers to replacing these nodes' root volumes, from the current state in EC2. */
+/** Finds the blockers of these nodes, from the current state in EC2. */
 export async function findObstacles(
   { clients, services }: Pick<Account, 'clients' | 'services'>,
   cluster: Pick<AdoptedCluster, 'name' | 'nodes'>,

@@ -13,7 +13,7 @@ import { memoize } from '../account/memoize.js';
 import { observeCurrentRun, isRunnerGone, runUnderWay } from '../state/current-run.js';
 import { rollBackCluster } from '../rollout/rollback.js';
 import { runSituation } from '../rollout/situation.js';
-import { adoptedDeployment, type AdoptedSession, adoptedTarget, observeAdopted } from './adopted-target.js';
+import { adoptedDeployment, adoptedTarget, observeAdopted } from './adopted-target.js';
 import { checkReplacement } from './check-replacement.js';
 import { chooseAdoptedImage, type RolloutTarget } from './choose-image.js';
 import { loadAdoptableService } from './cluster/services.js';
@@ -25,6 +25,7 @@ import { loadRollbackTarget } from './remembered-roots.js';
 import { previewImageCheck, requireSafeImage } from './require-safe-image.js';
 import { describeSuspension, resumeGroups } from './suspended-groups.js';
 import type { OperationCommand } from '../state/operation.js';
+import type { AdoptedSession } from './adopted-session.js';
 import { runRecordsOf } from './with-adopted-lease.js';
 
 /** The options of a command for an adopted cluster. */
@@ -97,6 +98,7 @@ export async function readManagedAdopted(
       release: isOtherImage ? '' : (record?.release ?? ''),
       previous: undefined,
       hasRollbackImage: true,
+      isAdopted: true,
       environment: cluster.name,
       state: `s3://${records.place.bucket}/${records.place.prefix}`,
       hints,

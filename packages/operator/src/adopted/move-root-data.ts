@@ -34,7 +34,8 @@ export async function moveRootData(
   { name, survey, confirm, ...accepted }: MoveRequest,
 ): Promise<void> {
   const { found, instances, members } = survey;
-  const findings = [...survey.findings, ...(found === null ? [] : await findGroupBlockers(account, found))];
+  const all = [...survey.findings, ...(found === null ? [] : await findGroupBlockers(account, found))];
+  const findings = all.filter(({ strategies: only }) => only?.includes('upgrade') ?? true);
   const roots = new Set(instances.flatMap(({ root }) => root ?? []));
   const nodes = (found?.nodes ?? []).filter(({ volume }) => roots.has(volume));
   if (found === null || findings.some(({ kind }) => kind === 'refused')) {

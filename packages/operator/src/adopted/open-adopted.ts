@@ -1,13 +1,15 @@
 import { join } from 'node:path';
 import { Ec2Attachments, S3Pins } from '@moult/aws';
 import {
-  AdoptedObserver,
   AdoptedGuests,
+  AdoptedObserver,
+  type Ec2Parts,
   Ec2Roots,
   type RootSshPool,
   runScript,
   S3ArchiveDigests,
   siteOf,
+  SshRestarts,
   type SshSession,
 } from '@moult/aws/internal';
 import type { Ports, ServiceRules } from '@moult/rolling-upgrade';
@@ -39,7 +41,9 @@ import { openMachineSessions } from './machine-sessions.js';
 import { readMemberAccess } from './cluster/member-access.js';
 import { connectionOf, memberObserver, type MemberReach } from './cluster/member-reach.js';
 import { type AdoptedCluster, adoptedPlace } from './cluster/record.js';
-import { loadRecordedService } from './cluster/services.js';
+import { type AdoptableService, loadRecordedService } from './cluster/services.js';
+import { readScript } from './restart-script.js';
+import { toRestartNode } from './survey/restart-hazards.js';
 
 /** How long volume snapshots are kept (ms): two weeks. Once the new version has written data, a snapshot is the only way to roll back. */
 const keepSnapshotsMs = 14 * 86_400_000;
@@ -103,6 +107,7 @@ export async function openAdopted(account: Account, cluster: AdoptedCluster): Pr
   const inside = { site, sshPool, now };
   const observer = new AdoptedObserver({ ...inside, ec2Reads, extraMs: deadlines.extraMs });
   const roots = new Ec2Roots({ ...parts, site }, { keepSnapshotsMs });
+  const restarts = createRestarts(account, cluster, service, { ...parts, sshPool });
   const members = memberObserver(service, connection);
   // Certificate expiry is checked only once, however often a plan observes the members, and never during a run.
   const certificates = memoize(() => readShownCertificates(adoption, nodes, reach, connection));
@@ -125,6 +130,7 @@ export async function openAdopted(account: Account, cluster: AdoptedCluster): Pr
       machines,
       belongings: new Ec2Attachments({ ...parts, site: siteOf(site) }, { keepSnapshotsMs, per: 'attempt' }),
       guests: new AdoptedGuests(inside, digests),
+      restarts,
       ...createDriverPorts(service, {
         connection: { ...connection, memberMs },
         rules,
@@ -141,6 +147,24 @@ export async function openAdopted(account: Account, cluster: AdoptedCluster): Pr
     sessions: sshPool,
     [Symbol.asyncDispose]: () => sshPool[Symbol.asyncDispose](),
   };
+}
+
+function createRestarts(
+  account: Account,
+  cluster: AdoptedCluster,
+  service: AdoptableService,
+  { sshPool, ...parts }: Omit<Ec2Parts, 'site'> & { readonly sshPool: RootSshPool },
+): SshRestarts {
+  const nodes = new Map(cluster.nodes.map((node) => [node.instance, toRestartNode(cluster, node, service)]));
+  return new SshRestarts(
+    { ...parts, site: siteOf(cluster) },
+    {
+      sshPool,
+      keepSnapshotsMs,
+      findNode: (instance) => nodes.get(instance),
+      readScript: (digest) => readScript(account, cluster, digest),
+    },
+  );
 }
 
 /** Creates a run's driver on a copy of the connection, whose `memberMs` the engine can raise. */

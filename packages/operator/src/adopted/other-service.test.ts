@@ -127,7 +127,13 @@ function sessionTo(id: string, facts: object): SshSession {
     target: { name: id, user: 'admin', hostKeys: [{ type: 'ssh-ed25519', blob: blob.toString('base64') }] },
     exec: (command: string) => {
       const isFound = /ledger\W+ledgerd\W+books\/\*\.db\W+\+ledger\W+auditor/.test(command);
-      const stdout = JSON.stringify({ arch: 'x86_64', servers: [], server: isFound ? server : null });
+      const atBoot = { leaves: false, unmounted: [], unordered: [], bootFiles: [] };
+      const stdout = JSON.stringify({
+        arch: 'x86_64',
+        servers: [],
+        server: isFound ? server : null,
+        ...atBoot,
+      });
       return Promise.resolve({ ended: { kind: 'exited', code: 0 }, stdout, stderr: '' });
     },
     forward: () => Promise.resolve(new PassThrough().end(`book-${id}`)),

@@ -1,13 +1,13 @@
 import type { InstanceSurvey } from '@moult/aws/internal';
 import type { AdoptedCluster, MemberNode } from './cluster/record.js';
 import type { AdoptableService } from './cluster/services.js';
-import type { Finding } from './survey/finding.js';
+import { type Finding, limitTo } from './survey/finding.js';
 import { groupOf, judgeInstances } from './survey/instances.js';
 import { userDataText } from './survey/user-data-text.js';
 import { judgeUserData } from './survey/user-data.js';
 
 /**
- * Finds blockers to upgrading an adopted cluster, from the current state of its instances. User data may have changed since the adoption, and runs on
+ * Finds the blockers of an adopted cluster, from the current state of its instances. User data may have changed since the adoption, and runs on
  * every new root volume with the data volume attached. Pure.
  */
 export function recheckInstances(
@@ -50,5 +50,5 @@ function judgeNode(
             next: `Update the adoption record: moult cluster release ${cluster}, then adopt it again.`,
           },
         ];
-  return [...harms, ...other].map((finding) => ({ ...finding, node: node.name }));
+  return [...limitTo('upgrade', harms), ...other].map((finding) => ({ ...finding, node: node.name }));
 }

@@ -8,7 +8,7 @@ import {
 } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { observeUntilHealthy } from '../rollout/observe-until-healthy.js';
-import type { AdoptedSession } from './adopted-target.js';
+import type { AdoptedSession } from './adopted-session.js';
 import type { RolloutTarget } from './choose-image.js';
 
 /**

@@ -13,7 +13,9 @@ export async function refuseStranded(
   hints: CommandHints,
 ): Promise<void> {
   // Only a halted run is checked, because a running or paused run finishes the current node before it aborts.
-  const names = progress.phase.kind === 'halted' ? strandedNodes(progress) : [];
+  // A restart has changed no root volume, and the next one starts the member.
+  const isAtRisk = progress.phase.kind === 'halted' && progress.plan?.strategy !== 'restart';
+  const names = isAtRisk ? strandedNodes(progress) : [];
   if (names.length === 0) return;
   // Queries the members, because an operator may have restarted a stopped one by hand.
   const [{ members }, { instances }] = await Promise.all([

@@ -189,7 +189,9 @@ test('status advises no rollback while another adopted node is unreachable', asy
   await leaveNodeOut(world);
   world.scenario.world.lose('kv-3');
   await printClusterStatus((await managedOf(world.session)).forCommand('read'));
-  expect(world.lines.slice(-2).join('\n')).toMatch(/^Decide how to repair kv-3,.*\nnext: .* logs kv-3/);
+  expect(world.lines.slice(-3).join('\n')).toMatch(
+    /^Decide how to repair kv-3,.*\n.* restart kv-3\nnext: .* logs kv-3/,
+  );
 });
 
 test('an alarm that blocks the rollback after an abort does not lead back to status', async () => {

@@ -17,7 +17,7 @@ import {
 import { listUpgradeSnapshots } from './old-snapshots.js';
 import type { ClusterSurvey } from './survey/survey-cluster.js';
 
-/** Stores what the journal knows about the root volumes, before a release deletes it. Without a run, the stored history is still current. */
+/** Stores what the journal knows about the root volumes, before a release deletes it or a restart supersedes it. Without a run, the stored history is still current. */
 export async function rememberRoots(
   account: Account,
   cluster: AdoptedCluster,
@@ -30,7 +30,15 @@ export async function rememberRoots(
     for (const root of knownRoots(progress).filter(({ node }) => node === name))
       roots.push({ ...root, instance, dataVolume, hostKeys: (await pins.keysOf(root.volume)) ?? [] });
   }
-  await writeRootHistory(account, cluster.name, { version: 1, roots, previous: findPrevious(progress) });
+  const previous = usesHistory(progress)
+    ? (await readRootHistory(account, cluster.name)).previous
+    : findPrevious(progress);
+  await writeRootHistory(account, cluster.name, { version: 1, roots, previous });
+}
+
+/** Whether the stored history has the target of a rollback: if no run is on record, or the last one has left the nodes as they were. */
+function usesHistory({ plan }: Progress): boolean {
+  return plan === null || (plan.strategy === 'restart' && plan.inPlace?.script === undefined);
 }
 
 function findPrevious(progress: Progress): RootHistory['previous'] {
@@ -117,7 +125,7 @@ export async function loadKnownRoots(
 }
 
 /**
- * The target of a rollback: from the last run, or else from before the adoption.
+ * The target of a rollback: from the last run, or else from before the adoption or the restart.
  * @throws {CommandFailed} (4) if there is none.
  */
 export async function loadRollbackTarget(
@@ -125,7 +133,7 @@ export async function loadRollbackTarget(
   name: string,
   progress: Progress,
 ): Promise<Required<RolloutTarget>> {
-  const previous = progress.plan === null ? (await readRootHistory(account, name)).previous : undefined;
+  const previous = usesHistory(progress) ? (await readRootHistory(account, name)).previous : undefined;
   return previous === undefined
     ? previousTarget(progress)
     : toRollbackTarget(previous.image, previous.serviceVersion, previous.nodeTargets);

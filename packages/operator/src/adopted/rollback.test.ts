@@ -10,7 +10,7 @@ import { formatOutcome } from '../messages/outcome.js';
 import { managedOf } from '../testing/adopted-scenario.js';
 import { adoptedAccount } from '../testing/adopted-account.js';
 import { recordedSession } from '../testing/recorded-session.js';
-import type { AdoptedSession } from './adopted-target.js';
+import type { AdoptedSession } from './adopted-session.js';
 import { runRecordsOf } from './with-adopted-lease.js';
 
 const rollbackAdopted = async (session: AdoptedSession) => rollBackCluster(await managedOf(session));

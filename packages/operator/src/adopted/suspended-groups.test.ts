@@ -25,6 +25,7 @@ function grouped(healthCheckType = 'EC2') {
   const nodes = ['1', '2', '3'].map((n) => ({
     name: `kv-${n}`,
     instance: `i-${n}`,
+    mount: { at: '/' },
     volume: 'vol-root',
     group: 'kv',
   }));

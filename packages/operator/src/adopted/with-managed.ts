@@ -1,3 +1,4 @@
+import { memoize } from '../account/memoize.js';
 import type { ManagedCluster } from '../rollout/managed-cluster.js';
 import type { Account } from './cluster/account.js';
 import type { AdoptedCluster } from './cluster/record.js';
@@ -14,10 +15,9 @@ export interface Adopted {
 export async function withManagedAdopted<Value>(
   { account, cluster }: Adopted,
   options: AdoptedOptions,
-  work: (managed: ManagedCluster) => Promise<Value>,
+  work: (managed: ManagedCluster, open: () => ReturnType<typeof openAdopted>) => Promise<Value>,
 ): Promise<Value> {
   await using connections = new AsyncDisposableStack();
-  const open = async (): ReturnType<typeof openAdopted> =>
-    connections.use(await openAdopted(account, cluster));
-  return await work(await readManagedAdopted({ account, cluster }, open, options));
+  const open = memoize(async () => connections.use(await openAdopted(account, cluster)));
+  return await work(await readManagedAdopted({ account, cluster }, open, options), open);
 }

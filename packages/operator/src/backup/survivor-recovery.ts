@@ -9,7 +9,6 @@ import {
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { Observation } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
-import { knownNodes } from '../provisioned/rollout/replace.js';
 import { addInitialSize, isPartitioned } from '../provisioned/rollout/lost-replicas.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
 import { adviseDamagedSource, canRecover, diagnoseStack } from '../provisioned/rollout/repair-advice.js';
@@ -27,6 +26,7 @@ import { type LeasedSession, withClusterLease } from '../provisioned/stack/with-
 import { observeCurrentRun } from '../state/current-run.js';
 import { readRestoreBlocker, readUnfinishedRestore } from '../state/restore-record.js';
 import { createDecline } from '../messages/outcome.js';
+import { knownNodes } from '../rollout/known-nodes.js';
 import { openSsh, readRunningStack } from './cluster-state.js';
 import { createRefusal } from '../state/describe-operation.js';
 import { checkCertificates, checkCredentials } from './restore-checks.js';

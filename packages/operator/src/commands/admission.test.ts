@@ -36,6 +36,7 @@ test.each([
   ['create', 'repair'],
   ['replace', 'replace kv-1'],
   ['upgrade', 'apply'],
+  ['restart', 'restart'],
   ['rollback', 'rollback'],
   ['pause', 'pause'],
   ['resume', 'resume'],
@@ -105,6 +106,7 @@ function beginRestoreAtLease({ account: { session, store }, scenario }: Simulate
 test.each([
   ['repair', null],
   ['replace kv-1', null],
+  ['restart', null],
   ['rollback', null],
   ['finalize', null],
   ['backup', null],

@@ -95,6 +95,15 @@ export interface ApplyOptions extends RolloutOptions, Pick<PlanOptions, 'acceptL
   readonly backup?: boolean | undefined;
 }
 
+/** The options of `restart`. */
+export interface RestartOptions extends LossOptions, RolloutOptions, Pick<ApplyOptions, 'skipRehearsal'> {
+  readonly reboot?: boolean | undefined;
+  /** The text of a script that runs on each node while its member is stopped. Only for adopted clusters. */
+  readonly run?: string | undefined;
+  /** The version that restarted members must report. `run` requires it. */
+  readonly serviceVersion?: string | undefined;
+}
+
 /** The options of `finalize`. */
 export interface FinalizeOptions extends CommandOptions {
   /** Whether to store a backup first. Default: true. */
@@ -206,6 +215,8 @@ export interface Cluster extends AsyncDisposable {
     nodes: readonly string[],
     options?: LossOptions & RolloutOptions & { readonly rebuild?: boolean | undefined },
   ): Promise<ChangeResult>;
+  /** Restarts the named members, by default all, one after the other. It asks for confirmation. */
+  restart(nodes?: readonly string[], options?: RestartOptions): Promise<ChangeResult>;
   /** Moves the leader to `node`, by default the most advanced member that can lead, and waits until the cluster is healthy. */
   switchover(node?: string, options?: LossOptions): Promise<SwitchoverResult>;
   pause(because: string, options?: CommandOptions): Promise<void>;

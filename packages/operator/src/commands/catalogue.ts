@@ -30,6 +30,7 @@ import { testCreateCommand } from './test-create/index.js';
 import { testUpgradeCommand } from './test-upgrade/index.js';
 import { upgradeCommand } from './upgrade/index.js';
 import type { ClusterCommand } from './command.js';
+import { restartCommand } from './restart/index.js';
 
 /** Every command on a cluster, in the order of the help text. */
 export const catalogue: readonly ClusterCommand[] = [
@@ -41,6 +42,7 @@ export const catalogue: readonly ClusterCommand[] = [
   finalizeCommand,
   repairCommand,
   replaceCommand,
+  restartCommand,
   switchoverCommand,
   destroyCommand,
   releaseCommand,

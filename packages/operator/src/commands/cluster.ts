@@ -20,6 +20,7 @@ import { preflightCommand } from './preflight/index.js';
 import { renewalModes, renewCertificatesCommand } from './renew-certificates/index.js';
 import { repairCommand } from './repair/index.js';
 import { replaceCommand } from './replace/index.js';
+import { restartCommand } from './restart/index.js';
 import { restoreCommand } from './restore/index.js';
 import type {
   AccessGrant,
@@ -98,6 +99,7 @@ function createChangeMethods(run: Run) {
     finalize: (options = {}) => run(finalizeCommand, options).then(selectResult),
     repair: (options = {}) => run(repairCommand, options).then(selectChanges),
     replace: (nodes, options) => run(replaceCommand, { ...options, nodes }).then(selectChanges),
+    restart: (nodes, options) => run(restartCommand, { ...options, nodes }).then(selectChanges),
     switchover: (node, options) => run(switchoverCommand, { ...options, node }).then(selectResult),
     renewCertificates: (mode, options) => {
       const flags = Object.fromEntries(renewalModes.map(([flag, its]) => [flag, its === mode]));

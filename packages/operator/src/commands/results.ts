@@ -27,7 +27,7 @@ export interface ClusterPlan {
 export interface ChangeResult {
   readonly runs: readonly {
     readonly id: string;
-    readonly intent: 'create' | 'heal' | 'rollback' | 'scale' | 'upgrade';
+    readonly intent: 'create' | 'heal' | 'restart' | 'rollback' | 'scale' | 'upgrade';
     readonly release: string;
     readonly end: { readonly kind: string };
   }[];

@@ -42,6 +42,7 @@ export function withChecksOf(account: Account, target: ClusterTarget): Account {
     checks: target.access.checks,
     definedAs: definedAs(target),
     isProduction: isProduction(target),
+    requiresRehearsal: target.requireRehearsal,
   };
 }
 
@@ -54,7 +55,11 @@ export async function withDefinedChecks(account: Account, name: string, folder: 
   const definitions = await findDefinitions({ name, account: account.id, region: account.region }, folder);
   const target = definitions.find(({ access }) => access.checks !== undefined);
   const checked = target === undefined ? account : withChecksOf(account, target);
-  return { ...checked, isProduction: definitions.some(isProduction) };
+  return {
+    ...checked,
+    isProduction: definitions.some(isProduction),
+    requiresRehearsal: definitions.some(({ requireRehearsal }) => requireRehearsal),
+  };
 }
 
 function definedAs({ definition, environment }: ClusterTarget): NonNullable<Account['definedAs']> {

@@ -33,7 +33,7 @@ export function runPlanLines(plan: Plan, seen: Observation, names: PlanNames): r
   const moves = plan.moves.map((move) => ({ ...move, because: renameRoles(move.because, names.roles) }));
   return [
     ...printedPlan({ ...plan, moves, skipped: renameSkipped(plan, names) }),
-    ...changeLines(plan, seen, names),
+    ...(plan.strategy === 'restart' ? [] : changeLines(plan, seen, names)),
   ];
 }
 

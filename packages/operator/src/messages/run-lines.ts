@@ -59,6 +59,7 @@ const idleInFormation: ReadonlySet<StepName> = new Set<StepName>([
   'detach-volume',
   'snapshot-volume',
   'retire-old',
+  'finish-restart',
   'restore-guard',
 ]);
 

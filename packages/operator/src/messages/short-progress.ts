@@ -20,6 +20,8 @@ const unhealthyMs = 5_000;
 const milestones: Partial<Record<StepName, string>> = {
   'test-replacement': 'the new system passed its boot test',
   'take-down': 'stopped',
+  'run-script': 'the script has succeeded',
+  reboot: 'rebooted',
   prove: '✓ healthy',
   'remove-member': '✓ removed from the cluster',
   'rebuild-member': 'rejoins as a new member',

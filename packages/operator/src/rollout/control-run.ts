@@ -78,7 +78,8 @@ async function raiseDeadlines(
   if (invalid !== null) throw CommandFailed.ofInput(invalid);
   const deployment = await cluster.resume(record);
   const risk = findCatchUpRisk({ ...run, observation: await deployment.report.observe() }, deadlinesMs);
-  if (risk !== null && run.plan.intent === 'upgrade') throw CommandFailed.of('unsafe-setting', 4, risk);
+  if (risk !== null && ['upgrade', 'restart'].includes(run.plan.intent))
+    throw CommandFailed.of('unsafe-setting', 4, risk);
   if (risk !== null) runner.say(`warning: ${risk}`);
   await recordControl(runner, journalOf(records, record.run), {
     kind: 'raise-deadlines',

@@ -34,7 +34,8 @@ export function adviseRepair(
 
 /** Whether the last run has given a failing member a new machine, on which it has never become healthy. */
 function wasTried({ plan, subjects }: LastRun, node: string): boolean {
-  const move = plan?.intent === 'heal' ? plan.moves.find((one) => one.node === node) : undefined;
+  const isRepair = plan?.intent === 'heal' && plan.strategy !== 'restart';
+  const move = isRepair ? plan.moves.find((one) => one.node === node) : undefined;
   const wasFailing = move?.from != null && ['absent', 'unhealthy'].includes(move.place);
   const subject = subjects[node];
   return wasFailing && subject?.stage === 'out' && subject.steps['start-service'] !== undefined;
@@ -69,7 +70,7 @@ export function adviseAfterAbort(
   context: RecoveryContext,
   undecided: readonly string[],
 ): Outcome {
-  const [out, next] = [`still out: ${left.join(', ')}`, recoveryCommand(record, context)];
+  const [out, next] = [`still out: ${left.join(', ')}`, recoveryCommand(record, context, left)];
   if (undecided.length === 0) return { lines: [out], next };
   return {
     lines: [

@@ -29,6 +29,7 @@ export interface Actions {
         readonly abort: 'to-record' | 'recorded';
       };
   readonly replace: Roll | Resume;
+  readonly restart: Roll | Resume;
   readonly rotate: Roll | Resume;
   readonly pause: { readonly kind: 'record'; readonly record: RunRecord };
   readonly resume: Resume | RecordAndResume;
@@ -76,6 +77,7 @@ const actions: { readonly [Kind in ActionCommand]: Decide<Actions[Kind]> } = {
   upgrade: resumeOr(upgrade),
   rollback: resumeOr(rollback),
   replace: resumeOr(replace),
+  restart: resumeOr(restart),
   rotate: resumeOr(rotate),
   pause: ({ situation }, context) => pause(situation, context),
   resume: ({ situation }, context) => control('resume', situation, context),
@@ -118,6 +120,18 @@ function replace(situation: Known, context: CommandContext): Roll | RefusedActio
   if (situation.kind === 'no-machines' || !isBare(situation)) return { kind: 'roll' };
   const because = `There is no cluster in ${context.environment} to repair.`;
   return refused('no-cluster', because, context.hints.other('create'));
+}
+
+/** Safety rule: a restart does not supersede the journal of a run that has left a node out, because that node's recovery may need it. */
+function restart(situation: Known, context: CommandContext): Roll | RefusedAction {
+  if (isBare(situation))
+    return refused(
+      'no-cluster',
+      `There is no cluster in ${context.environment} to restart.`,
+      context.hints.other('status'),
+    );
+  const isLeftOut = situation.kind === 'aborted-incomplete' && situation.record.purpose !== 'restart';
+  return isLeftOut && !keepsVersion(situation.record) ? leftOut(situation, context) : { kind: 'roll' };
 }
 
 /** Only the release that launched all instances may rotate secrets, so that a rotation never upgrades. */
@@ -212,6 +226,6 @@ function leftOut(
   { record, left }: Extract<Known, { readonly kind: 'aborted-incomplete' }>,
   context: CommandContext,
 ): RefusedAction {
-  const because = `${describeRun(record)} was aborted with ${left.join(', ')} still out. Run ${recoveryCommand(record, context).text} unless a node is unreachable.`;
+  const because = `${describeRun(record)} was aborted with ${left.join(', ')} still out. Run ${recoveryCommand(record, context, left).text} unless a node is unreachable.`;
   return refused('aborted-incomplete', because, context.hints.other('status'));
 }

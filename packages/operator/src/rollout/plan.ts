@@ -34,12 +34,8 @@ export async function planCluster(given: ManagedCluster): Promise<PlanResult> {
   sayFinalization(runner, unfinished);
   const findings = { ...sayAgents(runner, planned), ...(await sayOverrides(runner, target, planned)) };
   if (target !== null && planned?.kind === 'planned') {
-    const { plan, seen } = planned;
-    const names = await readPlanNames(target.deployment, plan, seen);
-    sayDetails(runner, planLines(plan, seen, names), shortPlanLines(plan, seen, names));
-    if (plan.checks !== undefined) sayWindowWait(runner, plan.settings.canaryBakeMs);
-    runner.say(expectedLine(plan));
-    return { hasChanges: true, document: { ...result, ...findings, roll: plan } };
+    await sayPlan(runner, target, planned);
+    return { hasChanges: true, document: { ...result, ...findings, roll: planned.plan } };
   }
   const isIdle = planned?.kind === 'nothing-to-do';
   if (isIdle) for (const line of idleLines(planned)) runner.say(line);
@@ -47,6 +43,18 @@ export async function planCluster(given: ManagedCluster): Promise<PlanResult> {
     hasChanges,
     document: { ...result, ...findings, roll: null, ...(isIdle ? { cautions: planned.cautions } : {}) },
   };
+}
+
+/** Prints a plan for approval, with its gates and its expected duration. */
+export async function sayPlan(
+  runner: Runner,
+  { deployment }: Target,
+  { plan, seen }: Extract<PlannedRollout, { readonly kind: 'planned' }>,
+): Promise<void> {
+  const names = await readPlanNames(deployment, plan, seen);
+  sayDetails(runner, planLines(plan, seen, names), shortPlanLines(plan, seen, names));
+  if (plan.checks !== undefined) sayWindowWait(runner, plan.settings.canaryBakeMs);
+  runner.say(expectedLine(plan));
 }
 
 /** Prints the client agents, compared with the version that the members will have. */

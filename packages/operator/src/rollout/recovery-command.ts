@@ -9,6 +9,8 @@ export interface RecoveryContext {
   readonly hints: CommandHints;
   /** The command that completes an aborted rollback. Omit to suggest the release's `rollback` or `upgrade` command. */
   readonly finishRollback?: NextStep;
+  /** Set if Moult cannot give a node of this cluster a new instance. */
+  readonly isAdopted?: true;
 }
 
 /**
@@ -38,12 +40,15 @@ export function omitRollback<End extends RunEnd>(
  * is healthy.
  */
 export function recoveryCommand(
-  record: Pick<RunRecord, 'from' | 'intent' | 'keepsImage' | 'release'>,
+  record: Pick<RunRecord, 'from' | 'intent' | 'keepsImage' | 'purpose' | 'release'>,
   context: RecoveryContext,
+  left: readonly string[] = [],
 ): NextStep {
   const { intent, release, from } = record;
   const { hints, finishRollback } = context;
-  if (intent === 'create' || intent === 'heal' || intent === 'scale' || keepsVersion(record))
+  if (record.purpose === 'restart' && context.isAdopted === true)
+    return hints.other('restart', left.join(' '));
+  if (['create', 'heal', 'scale'].includes(intent) || keepsVersion(record))
     return hints.by(release, 'create');
   // A rollback to an earlier image of the same release records that image, so running `rollback` again continues it.
   if (intent !== 'rollback' || from !== undefined) return hints.by(release, 'rollback');

@@ -1,6 +1,6 @@
-import type { RunRecord } from '@moult/aws/internal';
+import type { RunPurpose, RunRecord } from '@moult/aws/internal';
 import { describeIntent, type TestWrites } from '@moult/report/internal';
-import { errorMessage, type Observation, type RunEnd } from '@moult/rolling-upgrade/internal';
+import { errorMessage, type Observation, type Plan, type RunEnd } from '@moult/rolling-upgrade/internal';
 import { CommandStopped, type Outcome, stopCodes } from '../messages/outcome.js';
 import { isDone, createRunStop } from '../messages/describe-run-end.js';
 import { runPlanLines, shortPlanLines } from '../messages/plan-lines.js';
@@ -17,7 +17,6 @@ import {
   type ObservedRun,
   runToResume,
 } from '../state/current-run.js';
-import { nameRun } from '../state/describe-operation.js';
 import { readSecretsNote } from '../state/secrets-note.js';
 import { findPurpose } from '../state/unfinished.js';
 import { guardLease } from '../state/with-operation.js';
@@ -28,8 +27,10 @@ import { readPlanNames } from './plan-names.js';
 import { omitRollback } from './recovery-command.js';
 import { explainAbort } from './report-abort.js';
 import { adaptHalts, explainHalt } from './report-halt.js';
-import { verifyConverged } from './verify-converged.js';
+import { verifyConverged, verifyRestarted } from './verify-converged.js';
 import { sayDetails } from '../messages/say-details.js';
+import { nameRunAndTarget } from '../state/describe-operation.js';
+import type { OperationCommand } from '../state/operation.js';
 
 /** A plan to begin. */
 interface NewRollout {
@@ -43,6 +44,12 @@ interface NewRollout {
   readonly recheck?: (() => Promise<void>) | undefined;
 }
 
+/** The commands whose runs do not show their purpose by their intent. */
+const purposeByCommand: Partial<Record<OperationCommand, RunPurpose>> = {
+  rotate: 'rotation',
+  restart: 'restart',
+};
+
 /** Begins a run and takes it to its end. */
 export async function startRun(
   cluster: AdmittedCluster,
@@ -55,8 +62,9 @@ export async function startRun(
   sayDetails(runner, runPlanLines(plan, seen, names), shortPlanLines(plan, seen, names));
   if (plan.checks !== undefined) sayWindowWait(runner, plan.settings.canaryBakeMs);
   const begun = { intent: plan.intent, release: plan.release, ...(await target.origin?.(plan, last)) };
-  const isRotation = cluster.scope.request.command === 'rotate';
-  const purpose = isRotation ? 'rotation' : await findPurpose(begun, () => readSecretsNote(records));
+  const purpose =
+    purposeByCommand[cluster.scope.request.command] ??
+    (await findPurpose(begun, () => readSecretsNote(records)));
   const record = { ...begun, purpose };
   const next = newRun(runner, records, { ...record, after: last });
   return runToEnd(cluster, target.deployment, {
@@ -76,8 +84,7 @@ export async function resumeRun(
   opened?: Deployment,
   isAborting: boolean = cluster.situation.kind === 'aborting',
 ): Promise<void> {
-  if (!isAborting)
-    cluster.runner.say(`resuming ${nameRun(record)} to ${record.release}, begun ${record.since}`);
+  if (!isAborting) cluster.runner.say(`resuming ${nameRunAndTarget(record)}, begun ${record.since}`);
   return runToEnd(cluster, opened ?? (await cluster.resume(record)), {
     ...runToResume(cluster.last),
     record,
@@ -194,7 +201,7 @@ async function conclude(
   deployment: Deployment,
   { end, run, plan, record, precedesRollback }: CurrentRollout & { readonly end: RunEnd },
 ): Promise<Findings & { readonly stop?: CommandStopped }> {
-  const { runner, records } = cluster;
+  const { runner } = cluster;
   if (precedesRollback === true && end.kind === 'finished') {
     const out = end.left.length === 0 ? '' : `; still out: ${end.left.join(', ')}`;
     runner.say(`the ${describeIntent(record.intent)} is aborted${out}`);
@@ -205,13 +212,20 @@ async function conclude(
   if (end.kind === 'halted')
     return explainHalt(cluster, deployment, { run, plan, end: omitRollback(end, record) });
   if (!isDone(end)) return { stop: createRunStop(runner, end, runner.hints.other('status')) };
+  return verifyRun(cluster, deployment, plan);
+}
+
+/** Ends a completed run, and verifies its result. */
+async function verifyRun(cluster: AdmittedCluster, deployment: Deployment, plan: Plan): Promise<Findings> {
+  const { runner, records } = cluster;
   const last = await observeCurrentRun(records);
-  if (plan.intent !== 'create' && plan.intent !== 'heal') {
-    const after = await verifyConverged(runner, deployment, { plan, last });
-    const finalizer = await cluster.finalizer();
-    if (finalizer !== null) sayPending(runner, finalizer.finalization, after.service);
-    return { after };
+  const isRestart = plan.strategy === 'restart';
+  if (!isRestart && (plan.intent === 'create' || plan.intent === 'heal')) {
+    await deployment.finish(plan, last);
+    return {};
   }
-  await deployment.finish(plan, last);
-  return {};
+  const after = await (isRestart ? verifyRestarted : verifyConverged)(runner, deployment, { plan, last });
+  const finalizer = await cluster.finalizer();
+  if (finalizer !== null) sayPending(runner, finalizer.finalization, after.service);
+  return { after };
 }

@@ -4,7 +4,7 @@ import { type CommandHints, reasonPlaceholder } from '../messages/command-hints.
 import { explainRunEnd } from '../messages/describe-run-end.js';
 import type { RoleNames } from '../messages/role-names.js';
 import { hasNoLiveHolder, type ObservedRun, runUnderWay } from '../state/current-run.js';
-import { describeOperation, nameRun } from '../state/describe-operation.js';
+import { describeOperation, nameRunAndTarget } from '../state/describe-operation.js';
 import { chooseStep, formatStep } from '../state/next-step.js';
 import type { Operation } from '../state/operation.js';
 import { readUnfinished } from '../state/unfinished.js';
@@ -198,7 +198,7 @@ export function describeLastRun(seen: ObservedRun, hints: CommandHints, roles?: 
   const { record } = pointer;
   // A run with an empty journal never began, so it counts as no run.
   if (record === null || progress.plan === null) return { lines: ['no run is on record here'] };
-  const what = `${nameRun(record)} to ${record.release}, begun ${record.since} by ${record.by}`;
+  const what = `${nameRunAndTarget(record)}, begun ${record.since} by ${record.by}`;
   if (runUnderWay(seen) === null) {
     const end = progress.phase.kind === 'finished' ? progress.phase.outcome : 'over';
     return { lines: [`last run: ${what}: ${end}`] };

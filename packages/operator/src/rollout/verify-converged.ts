@@ -1,4 +1,4 @@
-import type { Observation, Plan } from '@moult/rolling-upgrade/internal';
+import { listProblems, type Observation, type Plan } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import type { ObservedRun } from '../state/current-run.js';
 import type { Deployment, Runner } from './managed-cluster.js';
@@ -44,6 +44,29 @@ export async function verifyConverged(
     `The run has finished, but the cluster has not converged: ${left.join('; ')}.`,
     hints.other(moves.length + spares.length > 0 ? 'status' : 'plan'),
   );
+}
+
+/**
+ * Finishes a completed restart, which has no target to plan for again. Returns the final observation.
+ * @throws {CommandFailed} (3) if a restarted member is no longer healthy.
+ */
+export async function verifyRestarted(
+  { say, hints }: Pick<Runner, 'hints' | 'say'>,
+  deployment: Deployment,
+  { plan, last }: { readonly plan: Plan; readonly last: ObservedRun },
+): Promise<Observation> {
+  const nodes = plan.moves.map(({ node }) => node);
+  const seen = await deployment.report.observe(plan.excused === undefined ? maxObservations : undefined);
+  await deployment.finish(plan, last);
+  const unhealthy = seen.service.members.flatMap((one) =>
+    nodes.includes(one.node) && listProblems(one).length > 0 ? one.node : [],
+  );
+  if (unhealthy.length > 0) {
+    const because = `The run has finished, but ${unhealthy.join(', ')} is no longer healthy.`;
+    throw CommandFailed.of('not-converged', 3, because, hints.other('status'));
+  }
+  say(`done: ${plan.inPlace?.reboot === true ? 'rebooted' : 'restarted'} and healthy: ${nodes.join(', ')}.`);
+  return seen;
 }
 
 /** Converts a refusal (exit code 4) by the final check into exit code 3, because 4 would claim that nothing was changed. */

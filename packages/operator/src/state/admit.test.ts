@@ -21,6 +21,7 @@ const variants: { [Kind in Operation['kind']]: Operation[] } = {
   repair: runs('heal').map((run) => ({ kind: 'repair', run })),
   upgrade: runs('upgrade').map((run) => ({ kind: 'upgrade', run })),
   rollback: runs('rollback').map((run) => ({ kind: 'rollback', run })),
+  restart: [...runs('restart'), ...runs('heal')].map((run) => ({ kind: 'restart', run })),
   resize: [null, ...runs('scale')].map((run) => ({ kind: 'resize', run, sizes: { from: 3, to: 5 } })),
   rotation: [null, ...runs('upgrade')].map((run) => ({ kind: 'rotation', run, option: '', says: '' })),
   restore: stages.map((stage) => ({ kind: 'restore', entry: { stage } as RestoreEntry })),

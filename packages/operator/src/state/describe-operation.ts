@@ -15,13 +15,18 @@ import {
 } from './operation.js';
 
 /** The name of a run's operation, such as `upgrade`. */
-export function nameRun({ intent, purpose }: Pick<RunRecord, 'intent' | 'purpose'>): string {
-  return purpose === 'rotation' ? purpose : describeIntent(intent);
+function nameRun({ intent, purpose }: Pick<RunRecord, 'intent' | 'purpose'>): string {
+  return purpose === 'rotation' || purpose === 'restart' ? purpose : describeIntent(intent);
+}
+
+/** A run's operation with its target, such as `upgrade to infra-v2`. A restart has none. */
+export function nameRunAndTarget(record: RunRecord): string {
+  return record.purpose === 'restart' ? nameRun(record) : `${nameRun(record)} to ${record.release}`;
 }
 
 /** A run as the subject of a sentence. */
 export function describeRun(record: RunRecord): string {
-  return `${nameRun(record)} to ${record.release}, begun ${record.since},`;
+  return `${nameRunAndTarget(record)}, begun ${record.since},`;
 }
 
 const descriptions: ByKind<string> = {
@@ -29,6 +34,7 @@ const descriptions: ByKind<string> = {
   repair: describePlainRun,
   upgrade: describePlainRun,
   rollback: describePlainRun,
+  restart: describePlainRun,
   resize: describeResize,
   rotation: ({ says }) => `The rotation of certificates and keys is not finished: ${says}.`,
   restore: ({ entry }) => describeRestore(entry),
@@ -88,6 +94,7 @@ const reasons: Readonly<Record<Operation['kind'], Reason>> = {
   repair: 'under-way',
   upgrade: 'under-way',
   rollback: 'under-way',
+  restart: 'under-way',
   resize: 'resize-unfinished',
   rotation: 'renewal-under-way',
   restore: 'restore-unfinished',

@@ -60,6 +60,12 @@ const finishingSteps: ByKind<Step> = {
   repair: ({ run }) => ({ command: 'create', name: 'create', release: run.record.release }),
   upgrade: ({ run }) => ({ command: 'upgrade', name: 'upgrade', release: run.record.release }),
   rollback: () => ({ command: 'rollback', name: 'rollback' }),
+  restart: ({ run }) => ({
+    command: 'resume',
+    name: 'resume',
+    args: reasonPlaceholder,
+    release: run.record.release,
+  }),
   resize: () => ({ command: 'resize', name: 'apply' }),
   rotation: ({ option }) => ({ command: 'rotate', name: 'renew-certificates', args: option }),
   // Only the operator can choose the source that replaces an abandoned one.
@@ -81,7 +87,7 @@ const finishingSteps: ByKind<Step> = {
 };
 
 /** The commands that are needed when a run cannot continue, so that a stopped one is ended for them. */
-const remedies: readonly OperationCommand[] = ['create', 'replace', 'restore'];
+const remedies: readonly OperationCommand[] = ['create', 'replace', 'restart', 'restore'];
 
 function listRunSteps(
   { record: { release }, phase, hasRunner }: UnfinishedRun,

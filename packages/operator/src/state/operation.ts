@@ -17,6 +17,7 @@ export type Operation =
   | { readonly kind: 'repair'; readonly run: UnfinishedRun }
   | { readonly kind: 'upgrade'; readonly run: UnfinishedRun }
   | { readonly kind: 'rollback'; readonly run: UnfinishedRun }
+  | { readonly kind: 'restart'; readonly run: UnfinishedRun }
   /** `sizes` is null if Terraform failed before it recorded them. */
   | {
       readonly kind: 'resize';
@@ -57,6 +58,7 @@ export type OperationCommand =
   | 'plan'
   | 'create'
   | 'replace'
+  | 'restart'
   | 'repair-auto'
   | 'upgrade'
   | 'resize'

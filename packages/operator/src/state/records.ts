@@ -47,6 +47,7 @@ export const clusterRecords: readonly ClusterRecord[] = [
   { name: 'cluster.json', ...deleted },
   { name: 'route.json', ...deleted },
   { name: 'held-groups.json', ...deleted },
+  { name: 'restart-script', ...deleted },
   { name: 'check-image.json', ...deleted },
   { name: 'images/', ...deleted },
   { name: 'carried-files/', ...deleted },

@@ -82,6 +82,7 @@ const readers: {
     return run && { kind: 'upgrade', run };
   },
   rollback: (reading) => readPlainRun('rollback', reading),
+  restart: (reading) => readPlainRun('restart', reading),
   resize: async ({ readResize, readRun }) => {
     const resize = await readResize();
     return resize && { kind: 'resize', ...resize, run: await readRun('resize') };
@@ -149,6 +150,7 @@ export const purposeByIntent: Readonly<Record<RunRecord['intent'], RunPurpose>> 
   upgrade: 'upgrade',
   rollback: 'rollback',
   scale: 'resize',
+  restart: 'restart',
 };
 
 /**

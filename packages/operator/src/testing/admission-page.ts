@@ -11,6 +11,7 @@ const commands: Readonly<Record<OperationCommand, string>> = {
   resize: '`apply` that resizes',
   'grow-volumes': '`apply` of a larger `volume.sizeGiB` during a run',
   settings: 'restarts for `clusterSettings`',
+  restart: '`restart`',
   rollback: '`rollback`',
   pause: '`pause`',
   resume: '`resume`',

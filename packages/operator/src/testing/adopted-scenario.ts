@@ -1,6 +1,6 @@
 import type { Ports } from '@moult/rolling-upgrade';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
-import type { AdoptedSession } from '../adopted/adopted-target.js';
+import type { AdoptedSession } from '../adopted/adopted-session.js';
 import { type AdoptedOptions, readManagedAdopted } from '../adopted/managed-adopted.js';
 import { runRecordsOf } from '../adopted/with-adopted-lease.js';
 import { journalOf } from '../state/current-run.js';

@@ -75,6 +75,11 @@ const methods: Readonly<Record<string, (cluster: ClusterCommands, args: string[]
       args.filter((one) => !one.startsWith('--')),
       { ...quiet, ...parseLosses(args), rebuild: args.includes('--rebuild') },
     ),
+  restart: (cluster, args) =>
+    cluster.restart(
+      args.filter((one) => !one.startsWith('--')),
+      { ...quiet, ...parseLosses(args), reboot: args.includes('--reboot') },
+    ),
   switchover: (cluster, args) =>
     cluster.switchover(
       args.find((one) => !one.startsWith('--')),

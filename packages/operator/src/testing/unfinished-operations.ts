@@ -71,6 +71,7 @@ export const interruptions: Readonly<Record<Operation['kind'], Interruption>> = 
     return runUntil(operator, 'apply', 'retire-old');
   },
   rollback: (operator) => runUntil(operator, 'rollback', 'retire-old'),
+  restart: (operator) => runUntil(operator, 'restart', 'take-down'),
   repair: (operator) => {
     breakNode(operator.scenario, 'kv-2', 'terminated');
     return runUntil(operator, 'repair', 'attach-volume');

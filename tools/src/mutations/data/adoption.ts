@@ -9,20 +9,20 @@ export const adoptionInvariants: readonly DataInvariant[] = [
       {
         rule: 'commands that format a disk are found',
         file: operator.userData,
-        find: 'harmOf(line, place, harms) ?? []',
+        find: 'findHarm(line, place, harms) ?? []',
         put: '[]',
         test: [operator.userDataTest, 'is refused'],
       },
       {
         rule: 'only a check of the disk makes formatting acceptable',
-        file: operator.userData,
+        file: 'packages/operator/src/adopted/survey/script-harms.ts',
         find: 'checks.some((check) => guard.test(check))',
         put: 'true',
         test: [operator.userDataTest, 'is refused'],
       },
       {
         rule: 'commands that delete the data are found',
-        file: operator.userData,
+        file: 'packages/operator/src/adopted/survey/script-harms.ts',
         find: 'removes(line.text, place)',
         put: 'false',
         test: [operator.userDataTest, 'is refused'],
@@ -46,7 +46,7 @@ export const adoptionInvariants: readonly DataInvariant[] = [
       {
         rule: 'the recheck includes the user data',
         file: operator.recheckInstances,
-        find: '[...harms, ...other]',
+        find: "[...limitTo('upgrade', harms), ...other]",
         put: 'other',
         test: [operator.recheckInstancesTest, 'user data that changed after adoption is checked again'],
       },
@@ -60,7 +60,7 @@ export const adoptionInvariants: readonly DataInvariant[] = [
       {
         rule: 'a run rechecks each node before it stops the member',
         file: operator.adoptedTarget,
-        find: 'ports: { ...ports, guests }',
+        find: 'ports: { ...ports, guests, ...restarts }',
         put: 'ports',
         test: [operator.adoptedSafetyTest, 'a run halts before it stops'],
       },
@@ -156,7 +156,7 @@ export const adoptionInvariants: readonly DataInvariant[] = [
       {
         rule: 'a blocker prevents the adoption',
         file: operator.adopt,
-        find: "findings.some(({ kind }) => kind === 'refused')",
+        find: 'listUsable(surveyed).length === 0',
         put: 'false',
         test: [operator.adoptTest, 'with a blocker, there is no prompt and nothing is written'],
       },

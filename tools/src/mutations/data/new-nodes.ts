@@ -59,7 +59,7 @@ export const newNodeInvariants: readonly DataInvariant[] = [
       {
         rule: 'resume refuses them',
         file: 'packages/operator/src/rollout/control-run.ts',
-        find: "run.plan.intent === 'upgrade'",
+        find: "['upgrade', 'restart'].includes(run.plan.intent)",
         put: 'false',
         test: ['packages/operator/src/rollout/control-run.test.ts', 'the run stays as it was'],
       },

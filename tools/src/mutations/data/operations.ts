@@ -53,8 +53,8 @@ export const operationInvariants: readonly DataInvariant[] = [
       {
         rule: 'a switchover asks whether settings are stored',
         file: `${operator}/state/admit.ts`,
-        find: 'unstored, yes]',
-        put: 'yes, yes]',
+        find: 'no, yes, unstored, yes]',
+        put: 'no, yes, yes, yes]',
         test: [`${operator}/commands/apply/settings-change.test.ts`, 'refused under the lease'],
       },
       {

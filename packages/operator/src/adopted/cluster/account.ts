@@ -38,6 +38,8 @@ export interface Account extends CommandProcess {
   readonly definedAs?: { readonly cluster: string; readonly environment: string };
   /** Whether `moult.config.ts` defines the cluster in a production environment. */
   readonly isProduction?: boolean;
+  /** Whether it defines the cluster with `requireRehearsal`. */
+  readonly requiresRehearsal?: boolean;
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** The local folder for the reports and snapshots of adopted clusters. */
   readonly folder: string;

@@ -12,8 +12,8 @@ import { readObject } from '../../account/read-object.js';
 
 /** The record of a cluster that Moult did not create. It holds ids and paths, and no secret. */
 export interface AdoptedCluster {
-  /** The format version. */
-  readonly version: 1;
+  /** The format version. A record with `blockers` has version 2, so that an older Moult does not upgrade that cluster. */
+  readonly version: 1 | 2;
   readonly name: string;
   /** The name of a service definition. */
   readonly service: string;
@@ -31,8 +31,19 @@ export interface AdoptedCluster {
     readonly reachedAt: 'private' | 'public';
   };
   /** `ignores-ami`: Terraform manages the instances and is configured to ignore changes of their image. */
-  readonly terraform: 'none' | 'ignores-ami';
+  readonly terraform: 'none' | 'ignores-ami' | 'unknown';
   readonly nodes: readonly MemberNode[];
+  /** The findings that blocked some strategies at the adoption. Absent if there were none. */
+  readonly blockers?: readonly RecordedBlocker[];
+}
+
+/** A finding that blocks some strategies. Its names are text, because a later Moult may add others. */
+interface RecordedBlocker {
+  readonly reason: string;
+  readonly strategies: readonly string[];
+  readonly node?: string;
+  readonly says: string;
+  readonly next?: string;
 }
 
 /** A node and its member's API endpoint. */
@@ -40,6 +51,8 @@ export interface MemberNode extends AdoptedNode {
   readonly api: MemberApi;
   /** The Auto Scaling group of the node's instance, if any. */
   readonly group?: string;
+  /** Present if the data is not known to be on an EBS volume. */
+  readonly storage?: 'instance-store' | 'unknown';
 }
 
 const text = z.string().min(1).max(1_000);
@@ -60,7 +73,7 @@ export const clusterName: z.ZodType<string> = z
 
 /** Validates a record. */
 export const adoptedSchema: z.ZodType<AdoptedCluster> = z.strictObject({
-  version: z.literal(1),
+  version: z.literal([1, 2]),
   name: clusterName,
   service: text.regex(/^[a-z0-9-]+$/, 'must be the name of a service'),
   ownDescription: z.literal(true).exactOptional(),
@@ -70,7 +83,18 @@ export const adoptedSchema: z.ZodType<AdoptedCluster> = z.strictObject({
     keyPair: text.nullable(),
     reachedAt: z.enum(['private', 'public']),
   }),
-  terraform: z.enum(['none', 'ignores-ami']),
+  terraform: z.enum(['none', 'ignores-ami', 'unknown']),
+  blockers: z
+    .array(
+      z.strictObject({
+        reason: text,
+        strategies: z.array(text),
+        node: text.exactOptional(),
+        says: z.string(),
+        next: z.string().exactOptional(),
+      }),
+    )
+    .exactOptional(),
   nodes: z
     .array(
       z.strictObject({
@@ -81,7 +105,7 @@ export const adoptedSchema: z.ZodType<AdoptedCluster> = z.strictObject({
         volume: z.string().regex(/^vol-[0-9a-z-]+$/),
         unit: unitName.exactOptional(),
         data: path,
-        mount: z.strictObject({ at: path, uuid: text, type: text, options: text }),
+        mount: z.strictObject({ at: path, uuid: z.string().max(1_000), type: text, options: text }),
         api: z.strictObject({
           scheme: z.enum(['http', 'https']),
           host: text,
@@ -90,6 +114,7 @@ export const adoptedSchema: z.ZodType<AdoptedCluster> = z.strictObject({
         }),
         user: text.exactOptional(),
         group: text.exactOptional(),
+        storage: z.enum(['instance-store', 'unknown']).exactOptional(),
         companions: z
           .array(z.strictObject({ unit: unitName, data: path.exactOptional(), user: text.exactOptional() }))
           .exactOptional(),
@@ -132,7 +157,7 @@ export async function readAdopted(
 ): Promise<AdoptedCluster | null> {
   const Key = `${adoptedPlace(bucket, name).prefix}${file}`;
   const body = await readObject(s3, bucket, Key);
-  return body === null ? null : parseRecord(`s3://${bucket}/${Key}`, body, adoptedSchema).value;
+  return body === null ? null : parseRecord(`s3://${bucket}/${Key}`, body, adoptedSchema, 2).value;
 }
 
 /**

@@ -124,9 +124,10 @@ export function memberFindings(
       says: `${reason}.`,
     })),
     ...shut,
-    ...unsafe.map(({ node, setting, value, because }): Finding => ({
+    ...unsafe.map(({ node, setting, value, because, endangers }): Finding => ({
       kind: 'refused',
       reason: 'unsafe-setting',
+      ...(endangers === 'replacement' && { strategies: ['upgrade'] }),
       node,
       says: `${setting} is ${value}: ${because}.`,
     })),

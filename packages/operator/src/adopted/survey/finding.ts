@@ -1,6 +1,12 @@
 import type { Reason } from '@moult/service';
 
-/** A result of surveying a cluster. `refused` blocks the upgrade; the operator has to judge a `warning`. */
+/** The ways in which Moult can change an adopted cluster: `restart`, with `--reboot`, with `--run`, and `upgrade`. */
+export const strategies = ['restart', 'reboot', 'run', 'upgrade'] as const;
+
+/** One of {@link strategies}. */
+export type Strategy = (typeof strategies)[number];
+
+/** A result of surveying a cluster. `refused` blocks the strategies that it concerns; the operator has to judge a `warning`. */
 export type Finding = FindingText &
   ({ readonly kind: 'fact' | 'warning' } | { readonly kind: 'refused'; readonly reason: Reason });
 
@@ -11,7 +17,9 @@ interface FindingText {
   readonly says: string;
   /** The remedy: a sentence, or lines to add to a file. */
   readonly next?: string;
-  /** For a blocker about data that an upgrade would lose: the name with which `--accept-loss` accepts that. */
+  /** The only strategies that it concerns. Absent if it concerns all. */
+  readonly strategies?: readonly Strategy[];
+  /** For a blocker about data that a strategy would lose: the name with which `--accept-loss` accepts that. */
   readonly loss?: string;
 }
 
@@ -21,18 +29,35 @@ export function acceptLosses(
   accepted: readonly string[] = [],
 ): readonly Finding[] {
   return findings.map((finding) => {
-    const { node, says, loss } = finding;
+    const { node, says, loss, strategies: only } = finding;
     if (loss === undefined || !accepted.includes(loss)) return finding;
     return {
       kind: 'warning',
       ...(node === undefined ? {} : { node }),
+      ...(only && { strategies: only }),
       says,
       next: 'That is accepted with --accept-loss.',
     };
   });
 }
 
-/** The reason codes of the findings that block the upgrade. */
+/** Limits findings to one strategy. Pure. */
+export function limitTo(strategy: Strategy, findings: readonly Finding[]): readonly Finding[] {
+  return findings.map((finding) => ({ ...finding, strategies: [strategy] }));
+}
+
+/** The findings that block any of these strategies. Pure. */
+export function selectBlockers(
+  findings: readonly Finding[],
+  wanted: readonly Strategy[],
+): readonly Finding[] {
+  return findings.filter(
+    ({ kind, strategies: only = strategies }) =>
+      kind === 'refused' && only.some((one) => wanted.includes(one)),
+  );
+}
+
+/** The reason codes of the blockers among some findings. */
 export function obstacleReasons(findings: readonly Finding[]): readonly Reason[] {
   return findings.flatMap((finding) => (finding.kind === 'refused' ? [finding.reason] : []));
 }

@@ -1,6 +1,6 @@
 import { type InstanceSelection, type InstanceSurvey, tagKeys, tagOf } from '@moult/aws/internal';
 import { shellWord } from '../../messages/shell-word.js';
-import { type Finding, createBlocker } from './finding.js';
+import { createBlocker, type Finding, limitTo } from './finding.js';
 import { formatAwsCommand } from '../../messages/aws-command.js';
 
 /** Labels an instance with its `Name` tag and its id. */
@@ -9,12 +9,16 @@ export function instanceLabel({ id, tags }: Pick<InstanceSurvey, 'id' | 'tags'>)
   return name === '' ? id : `${name} (${id})`;
 }
 
-/** Checks, from EC2's data, whether the root volumes of the selected instances can be replaced. Pure. */
+/** Finds the blockers and warnings that EC2's data shows for the selected instances. Pure. */
 export function judgeInstances(
   meant: InstanceSelection,
   found: readonly InstanceSurvey[],
 ): readonly Finding[] {
-  return [...missing(meant, found), ...architectures(found), ...found.flatMap(judgeInstance)];
+  return [
+    ...missing(meant, found),
+    ...limitTo('upgrade', architectures(found)),
+    ...found.flatMap(judgeInstance),
+  ];
 }
 
 function missing(meant: InstanceSelection, found: readonly InstanceSurvey[]): readonly Finding[] {
@@ -83,12 +87,12 @@ function judgeInstance(instance: InstanceSurvey): readonly Finding[] {
     // Bare metal instances do not support root volume replacement (EC2 User Guide, "Replace a root volume"). Mac instances are the
     // exception, but they run no systemd.
     ...(instanceType.includes('.metal')
-      ? [
+      ? limitTo('upgrade', [
           refused(
             'root-not-replaceable',
             `EC2 does not replace the root volume of a bare metal instance (${instanceType}).`,
           ),
-        ]
+        ])
       : []),
     ...owners(instance).map((one) => ({ ...one, node })),
     ...(tagOf(tags, tagKeys.cluster) === undefined
@@ -105,6 +109,7 @@ function judgeInstance(instance: InstanceSurvey): readonly Finding[] {
           {
             kind: 'warning',
             node,
+            strategies: ['upgrade'],
             says: 'the instance was launched without a key pair.',
             next: 'The new image, or user data, must authorize the same SSH key.',
           } as const,
@@ -136,8 +141,8 @@ function owners({ tags }: InstanceSurvey): readonly Finding[] {
       : [
           {
             kind: 'warning',
-            says: `the Auto Scaling group ${group} would replace the instance while it reboots; an upgrade suspends that.`,
-            next: 'Instances that the group launches later get its launch template’s image and an empty data directory. After the upgrade, give the template the new image and a data volume, without an instance refresh.',
+            says: `the Auto Scaling group ${group} would replace the instance while it reboots; a run suspends that.`,
+            next: 'Instances that the group launches later get its launch template’s image and an empty data directory. After an upgrade, give the template the new image and a data volume, without an instance refresh.',
           } as const,
         ]),
     ...(stack === undefined
@@ -145,6 +150,7 @@ function owners({ tags }: InstanceSurvey): readonly Finding[] {
       : [
           {
             kind: 'warning',
+            strategies: ['upgrade'],
             says: `the CloudFormation stack ${stack} created the instance.`,
             next: 'Leave its ImageId in the template as it is: a change would replace the instance.',
           } as const,

@@ -1,5 +1,5 @@
 import { carryLimits, type ServerFacts } from '@moult/aws/internal';
-import type { Finding } from './finding.js';
+import { type Finding, limitTo } from './finding.js';
 
 /** Files that a node would miss on a new root volume. */
 export interface NodeFiles extends Pick<ServerFacts, 'carriable' | 'changed' | 'needed' | 'own'> {
@@ -94,9 +94,11 @@ export function judgeLostFiles(nodes: readonly NodeFiles[], options: FileOptions
   };
   return [
     ...(options.carry ?? []).flatMap((path) => judgeRequest(nodes, path)),
-    ...(needed.size === 0 ? [] : [member]),
-    ...(others.size === 0 ? [] : [further]),
-    ...(carried.size === 0 ? [] : [proposal]),
+    ...limitTo('upgrade', [
+      ...(needed.size === 0 ? [] : [member]),
+      ...(others.size === 0 ? [] : [further]),
+      ...(carried.size === 0 ? [] : [proposal]),
+    ]),
   ];
 }
 

@@ -2,9 +2,10 @@ import type { InstanceSurvey, MachineFacts, ServerFacts } from '@moult/aws/inter
 import { unitName } from '../cluster/record.js';
 import type { AdoptableService } from '../cluster/services.js';
 import { judgeCompanionData } from './companions.js';
-import { type Finding, createBlocker } from './finding.js';
+import { createBlocker, type Finding, limitTo } from './finding.js';
 import { judgeOtherData } from './other-data.js';
 import { judgeOtherServers } from './other-servers.js';
+import { refuseLeave } from './restart-hazards.js';
 import { userDataText } from './user-data-text.js';
 import { judgeUserData } from './user-data.js';
 
@@ -30,7 +31,7 @@ export function servicesDiffer(machines: readonly SurveyedMachine[]): readonly F
   return services.length < 2 ? [] : [{ kind: 'refused', reason: 'nodes-differ', says }];
 }
 
-/** Finds blockers and warnings for replacing a machine's root volume. Pure. */
+/** Finds the blockers and warnings of a machine. Pure. */
 export function judgeMachine(
   { node, instance, machine }: SurveyedMachine,
   choice: ServiceChoice,
@@ -53,12 +54,18 @@ export function judgeMachine(
   // The data directory is not checked if the systemd unit is unsupported, because the paths may be wrong, as for a server in a container.
   const data = unit.some(({ kind }) => kind === 'refused')
     ? []
-    : (judgeStorage(server) ?? [...judgeData(server, instance, rootData), ...judgeOtherData(server)]);
+    : limitTo(
+        'upgrade',
+        judgeStorage(server) ?? [...judgeData(server, instance, rootData), ...judgeOtherData(server)],
+      );
   const ofCompanions = companions.flatMap((one) => [
     ...judgeUnit({ ...one, service: `the companion service with data in ${one.data}`, stop: '' }),
-    ...(one.container ? [] : judgeCompanionData(one, server)),
+    ...(one.container ? [] : limitTo('upgrade', judgeCompanionData(one, server))),
   ]);
-  const harms = places.flatMap((place) => judgeUserData(userData, place, services));
+  const harms = limitTo(
+    'upgrade',
+    places.flatMap((place) => judgeUserData(userData, place, services)),
+  );
   return of([...unit, ...data, ...ofCompanions, ...judgeOtherServers(server, servers, services), ...harms]);
 }
 
@@ -127,17 +134,10 @@ function judgeUnit(
     ];
   // Refuses a unit whose stop command leaves the cluster, because the server would no longer be a peer and might not rejoin.
   if (leaveCommand.length > 0 && containsInOrder(stop, leaveCommand))
-    return [
-      {
-        kind: 'refused',
-        reason: 'unit-leaves-cluster',
-        says: `${unit}.service runs ${leaveCommand.join(' ')} to stop, which takes the server out of its cluster.`,
-        next: 'Remove ExecStop from the unit, in the new image too; then systemctl daemon-reload. A signal stops it as well.',
-      },
-    ];
+    return [refuseLeave(unit, leaveCommand)];
   if (/^(enabled|generated|indirect|alias)/.test(state)) return [];
   const says = `${unit}.service is ${state === '' ? 'not enabled' : state}: nothing starts it after a reboot.`;
-  return [{ kind: 'warning', says, next: 'Enable it in the new image: systemctl enable.' }];
+  return [{ kind: 'warning', says, next: 'Enable it with systemctl enable, also in a new image.' }];
 }
 
 /** Whether the text contains the words in this order. The scripts on the instance use the same test before they stop a unit. */
@@ -173,7 +173,7 @@ function judgeData(
           createBlocker(
             'data-on-root',
             says,
-            'Add --move-data to move it to a separate volume, one node at a time.',
+            'Adopt with --move-data to move it to a separate volume, one node at a time.',
           ),
         ];
   }

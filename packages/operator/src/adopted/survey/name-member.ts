@@ -66,6 +66,7 @@ export async function nameMember(
     data: server.data,
     mount: { at, uuid, type, options },
     api,
+    ...describeStorage(server),
     ...recordedUser(server),
     ...groupNamed(instance),
     ...companionsNamed(server),
@@ -73,10 +74,14 @@ export async function nameMember(
   return { ...surveyed, server, service, member };
 }
 
-/** The volume that holds the data. It may be the root volume, but such a node is not recorded until its data is moved. */
+/** The volume that holds the data, or a part of it. Without one, the root volume identifies the node. */
 function volumeOf({ instance, machine: { server } }: SurveyedMachine): string | undefined {
-  const [volume] = server?.volumes ?? [];
-  return volume ?? (server?.dataOnRoot === true ? instance.root : undefined);
+  return server?.volumes.find((id) => instance.data.some(({ volume }) => volume === id)) ?? instance.root;
+}
+
+function describeStorage({ storage, volumes, dataOnRoot }: ServerFacts): Pick<MemberNode, 'storage'> {
+  if (storage === 'instance-store') return { storage };
+  return volumes.length === 0 && !dataOnRoot ? { storage: 'unknown' } : {};
 }
 
 function companionsNamed(server: ServerFacts): Pick<MemberNode, 'companions'> {

@@ -11,14 +11,8 @@ export function judgeOtherServers(
   detected: readonly string[],
   services: readonly AdoptableService[],
 ): readonly Finding[] {
-  const adoptionOf = (name: string): AdoptableService['adoption'] | undefined =>
-    services.find((one) => one.name === name)?.adoption;
-  const expected = adoptionOf(server.service)?.companions ?? [];
+  const expected = services.find(({ name }) => name === server.service)?.adoption.companions ?? [];
   const required = expected.filter((one) => one.required).map((one) => one.process);
-  const strangers = [...new Set(detected)].filter(
-    (name) =>
-      name !== server.service && !expected.some((one) => one.process === adoptionOf(name)?.server.process),
-  );
   const missing: Finding = {
     kind: 'refused',
     reason: 'server-not-found',
@@ -26,12 +20,27 @@ export function judgeOtherServers(
   };
   return [
     ...((server.companions?.length ?? 0) < required.length ? [missing] : []),
-    ...strangers.map((name): Finding => ({
+    ...listStrangers(server.service, detected, services).map((name): Finding => ({
       kind: 'refused',
       reason: 'state-at-risk',
       loss: name,
+      strategies: ['upgrade'],
       says: `a server of ${name} also runs there. An upgrade reboots it without checking its quorum, and discards any of its data on the root volume.`,
       next: `Move ${name} to other machines first. If it survives this, adopt with --accept-loss ${name}.`,
     })),
   ];
+}
+
+/** The detected services that are neither the cluster's own nor one of its companions, and whose quorum is therefore not checked. Pure. */
+export function listStrangers(
+  service: string,
+  detected: readonly string[],
+  services: readonly AdoptableService[],
+): readonly string[] {
+  const adoptionOf = (name: string): AdoptableService['adoption'] | undefined =>
+    services.find((one) => one.name === name)?.adoption;
+  const expected = adoptionOf(service)?.companions ?? [];
+  return [...new Set(detected)].filter(
+    (name) => name !== service && !expected.some((one) => one.process === adoptionOf(name)?.server.process),
+  );
 }

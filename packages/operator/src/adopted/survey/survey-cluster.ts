@@ -23,6 +23,7 @@ import { judgeMachine, type ServiceChoice, type SurveyedMachine, servicesDiffer 
 import { reasonOf } from './member-api.js';
 import { type NamedMachine, nameMember } from './name-member.js';
 import { type MachineLoginOptions, type OpenMachine, openMachines } from './open-machines.js';
+import { findRestartHazards, type KnownServices, toRestartNode } from './restart-hazards.js';
 
 /** The options of a survey. */
 export interface SurveyRequest extends FileOptions {
@@ -41,7 +42,7 @@ export interface ClusterSurvey {
   readonly findings: readonly Finding[];
   readonly instances: readonly InstanceSurvey[];
   /** The fields of the cluster's record; null if any could not be determined. */
-  readonly found: Omit<AdoptedCluster, 'name' | 'terraform' | 'version'> | null;
+  readonly found: Omit<AdoptedCluster, 'blockers' | 'name' | 'terraform' | 'version'> | null;
   readonly members: ClusterHealth['members'];
   /** The kind of client that can read the service's data; absent if the members were not queried. */
   readonly readers?: Readers;
@@ -94,11 +95,15 @@ export async function surveyCluster(
       return { ...nothing, findings };
     const { server, service } = first;
     const reach = await openMemberReach(account, service.adoption, { open, known });
-    const { members, readers, findings: unhealthy } = await askMembers(service, reach);
+    const nodes = known.map((one) => buildNode(one, server.unit, asked));
+    const [{ members, readers, findings: unhealthy }, hazards] = await Promise.all([
+      askMembers(service, reach),
+      listRestartHazards(open, { unit: server.unit, nodes }, { service, services: inside.services }),
+    ]);
     interrupt.throwIfAborted();
     return {
       instances,
-      findings: [...findings, ...unhealthy],
+      findings: [...findings, ...unhealthy, ...hazards],
       members,
       readers,
       isLeaderless: !hasLeader(service.rules(emptyObservation, '').traits),
@@ -117,13 +122,33 @@ export async function surveyCluster(
           keyPair: open[0].instance.keyPair,
           reachedAt: asked.login.reachedAt,
         },
-        nodes: known.map((one) => buildNode(one, server.unit, asked)),
+        nodes,
       },
     };
   } finally {
     interrupt.removeEventListener('abort', leave);
     await close();
   }
+}
+
+/** The survey of each machine has already reported the hazards that concern every strategy. */
+async function listRestartHazards(
+  open: readonly OpenMachine[],
+  cluster: Pick<AdoptedCluster, 'nodes' | 'unit'>,
+  known: KnownServices,
+): Promise<readonly Finding[]> {
+  const found = open.flatMap(({ instance, session }) =>
+    cluster.nodes
+      .filter((node) => node.instance === instance.id)
+      .map((node) =>
+        findRestartHazards(
+          () => Promise.resolve(session),
+          toRestartNode(cluster, node, known.service),
+          known,
+        ),
+      ),
+  );
+  return (await Promise.all(found)).flat().filter(({ strategies }) => strategies !== undefined);
 }
 
 function buildNode({ member, server }: NamedMachine, clusterUnit: string, options: FileOptions): MemberNode {
@@ -143,6 +168,7 @@ async function surveyInside(
 ): Promise<{
   readonly machines: readonly SurveyedMachine[];
   readonly known: readonly NamedMachine[];
+  readonly services: ServiceChoice['services'];
   readonly findings: readonly Finding[];
 }> {
   const choice = { services: await loadAdoptableServices(account.services, account.say), wanted: service };
@@ -160,6 +186,7 @@ async function surveyInside(
   );
   return {
     machines,
+    services: choice.services,
     known: named.flatMap((one) => ('member' in one ? [one] : [])),
     findings: [
       ...silent,

@@ -21,9 +21,9 @@ export function surveyLines({
 }: Pick<ClusterSurvey, 'found' | 'instances' | 'loginTerm' | 'members' | 'readers'>): readonly string[] {
   if (found === null) return [];
   const { service, unit, login, nodes } = found;
-  const rows = nodes.map(({ name, instance, zone, address, volume, data }) => {
+  const rows = nodes.map(({ name, instance, zone, address, volume, data, storage }) => {
     const member = members.find((one) => one.name === name);
-    const dataVolume = instances.some(({ root }) => root === volume) ? 'none (on root)' : volume;
+    const dataVolume = storage ?? (instances.some(({ root }) => root === volume) ? 'none (on root)' : volume);
     return [name, instance, zone, address, dataVolume, data, member?.version ?? '-', member?.role ?? '-'];
   });
   const head = ['node', 'instance', 'zone', 'address', 'data volume', 'data', 'version', 'role'];

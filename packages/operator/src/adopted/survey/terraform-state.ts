@@ -84,6 +84,7 @@ export function judgeTerraform(
         {
           kind: 'refused',
           reason: 'inline-data-volume',
+          strategies: ['upgrade'],
           node: instanceLabel(instance),
           says: `${volume} is an ebs_block_device of ${known.get(id) ?? 'aws_instance'}, or Terraform does not know it.`,
           next: [

@@ -13,7 +13,11 @@ const script = (...lines: readonly string[]): string => ['#!/bin/bash', 'set -e'
 // Safety rule: user data runs again on a new root volume, and each of these lines would destroy the member's data.
 test.each([
   ['mkfs.ext4 /dev/xvdf'],
-  ['mkfs -t xfs "$DEVICE"'],
+  ['mkfs -t ext4 "$DEVICE"'],
+  ['mkfs -t xfs $OPTIONS "$DEVICE"'],
+  ['mkfs.btrfs --force /dev/xvdf'],
+  ['mkfs.xfs /dev/xvdf; mkfs.ext4 /dev/xvdg'],
+  ['mkfs.xfs /dev/xvdf && rm -rf /var/lib/etcd'],
   ['  mkfs.xfs -f \\\n /dev/nvme1n1'],
   ['- [ mkfs, -t, ext4, /dev/xvdf ]'],
   ['if [ ! -e /root/.formatted ]; then mkfs.ext4 /dev/xvdf; touch /root/.formatted; fi'],
@@ -34,7 +38,8 @@ test.each([
   ['parted -s /dev/xvdf mklabel gpt mkpart primary 0% 100%'],
   ['echo -e "n\\np\\n1\\n\\n\\nw" | fdisk /dev/xvdf'],
   ['sgdisk --zap-all /dev/xvdf'],
-  ['pvcreate /dev/xvdf'],
+  ['pvcreate -y /dev/xvdf'],
+  ['yes | pvcreate /dev/xvdf'],
   ['dd if=/dev/zero of=/dev/xvdf bs=1M count=1'],
   ['etcd --name a --force-new-cluster'],
   ['echo ETCD_FORCE_NEW_CLUSTER=true >>/etc/default/etcd'],
@@ -60,8 +65,42 @@ test.each([
   expect(kindsOf(script(...lines))).toEqual(['warning']);
 });
 
+const describeFindings = (...lines: readonly string[]) =>
+  judgeUserData(script(...lines), place, services).map(({ kind, says }) => `${kind}: ${says}`);
+
 test.each([
-  ['apt-get install -y etcd-server parted fdisk'],
+  'mkfs -t xfs "$DEVICE"',
+  'mkfs.xfs /dev/xvdf',
+  'mkfs.btrfs -L data /dev/xvdf',
+  'pvcreate /dev/xvdf',
+])('%s is not overstated, because it fails on a disk that has a file system', (line) => {
+  expect(describeFindings(line)).toEqual([
+    `warning: user data formats a disk only if that is blank: "${line}".`,
+  ]);
+});
+
+test.each([
+  'apt-get install -y etcd-server parted fdisk',
+  'sudo yum -y install etcd-3.5.16',
+  'curl -L https://example.com/releases/etcd-v3.5.0-linux-amd64.tar.gz | tar xz -C /usr/local/bin',
+])("%s installs over the image's version", (line) => {
+  expect(describeFindings(line)).toEqual([`warning: user data installs etcd: "${line}".`]);
+});
+
+test.each([
+  ['bash <(curl -s https://example.com/setup.sh)'],
+  ['aws s3 cp s3://bucket/setup.sh /tmp/setup.sh', 'chmod +x /tmp/setup.sh', '/tmp/setup.sh --server'],
+  ['wget https://example.com/setup.sh && sh setup.sh'],
+  ['git clone https://example.com/plays.git', 'ansible-playbook plays/site.yml'],
+  ['ansible-pull -U https://example.com/plays.git'],
+])('%s runs a script that cannot be inspected', (...lines) => {
+  expect(describeFindings(...lines)).toEqual([`warning: user data runs a downloaded script: "${lines[0]}".`]);
+});
+
+test.each([
+  ['apt-get install -y etcd-client parted fdisk'],
+  ['aws s3 cp s3://bucket/ca.pem /etc/etcd/ca.pem', 'chmod 600 /etc/etcd/ca.pem'],
+  ['curl -s http://10.0.0.1:2379/health'],
   ['- fdisk'],
   ['packages: ["fdisk", "parted"]'],
   ['- [apt-get, install, -y, fdisk, parted]'],

@@ -5,7 +5,11 @@ import { loadClusters, selectCluster } from '../../definition/load.js';
 import { writeRehearsalRecord } from '../../definition/rehearsal-record.js';
 import { folderWith } from '../../testing/definitions.js';
 import { rehearseAdopted } from './adopted-change.js';
-import { type AdoptedUpgrade, refuseUnrehearsedUpgrade } from '../../locate/adopted-guard.js';
+import {
+  type AdoptedUpgrade,
+  refuseUnrehearsedUpgrade,
+  withDefinedChecks,
+} from '../../locate/adopted-guard.js';
 import { resolveDefinedCluster } from '../../locate/defined-cluster.js';
 
 const definition = {
@@ -50,6 +54,14 @@ test.each([
   ['a cluster of that name in another region', upgrade('created', { region: 'us-east-1' })],
 ])('moult cluster upgrade allows %s', async (_, asked) => {
   await expect(refuseUnrehearsedUpgrade(asked, commandLine())).resolves.toBeUndefined();
+});
+
+test.each([
+  ['kv', true],
+  ['test-kv', false],
+])('moult cluster knows whether %s requires a rehearsal', async (name, requiresRehearsal) => {
+  const account = { id: '111111111111', region: 'eu-west-1' } as never;
+  expect(await withDefinedChecks(account, name, commandLine().folder)).toMatchObject({ requiresRehearsal });
 });
 
 test('a hint with an image names the command that takes one, in the region of the definition', async () => {

@@ -32,6 +32,7 @@ const settingsAfter: Readonly<Record<RunPurpose, Disruption | null>> = {
   upgrade: 'planned',
   repair: null,
   resize: null,
+  restart: null,
   rotation: null,
 };
 

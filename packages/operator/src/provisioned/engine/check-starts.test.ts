@@ -8,6 +8,10 @@ async function repair(only: Selection) {
   const scenario = new Scenario({ seed: 5, nodes: 3 });
   breakNode(scenario, 'kv-2', 'terminated');
   const planned = await scenario.plan('heal', scenario.release('1'), only);
+  return runRefusingStarts(scenario, planned);
+}
+
+async function runRefusingStarts(scenario: Scenario, planned: Awaited<ReturnType<Scenario['plan']>>) {
   if (planned.kind !== 'planned') throw new Error('the repair was not planned');
   const hands = scenario.hands();
   const checkStart = () => Promise.resolve({ kind: 'refused', because: 'it is stale' } as const);
@@ -33,4 +37,12 @@ test('a member that must not start gets neither its volume nor its address, and 
 
 test('the rebuild of such a member is not refused', async () => {
   expect((await repair({ nodes: ['kv-2'], rebuild: true })).end).toMatchObject({ outcome: 'done' });
+});
+
+test('a restart does not start such a member either', async () => {
+  const scenario = new Scenario({ seed: 5, nodes: 3, strategy: 'restart' });
+  breakNode(scenario, 'kv-2', 'service-stopped');
+  const planned = await scenario.plan('restart', scenario.release('1'), { nodes: ['kv-2'], rebuild: false });
+  expect((await runRefusingStarts(scenario, planned)).end).toMatchObject({ kind: 'halted' });
+  expect(scenario.world.service.isUp('kv-2')).toBe(false);
 });

@@ -35,6 +35,7 @@ import { withStartChecks } from './check-starts.js';
 import { memberRebuilder } from './rebuild-member.js';
 import { withVolumeUse } from './record-volume-use.js';
 import { createResizePorts } from './resize-ports.js';
+import { createRestarts } from './restart-port.js';
 
 /** The inputs for connecting to a cluster's instances. */
 export interface ClusterTarget {
@@ -133,10 +134,8 @@ export function openCluster(access: RunTarget): OpenCluster {
   const prefix = clusterPrefix(description);
   let { memberMs } = access.plan?.settings ?? access;
   const { parts, sshPool, observer, reach, clock, close } = connectCluster(access, () => memberMs);
-  const guests = new SshGuests(parts, sshPool, service.name, {
-    requireMark: true,
-    readSecrets: () => readKnownSecrets(reach),
-  });
+  const readSecrets = (): Promise<readonly string[]> => readKnownSecrets(reach);
+  const guests = new SshGuests(parts, sshPool, service.name, { requireMark: true, readSecrets });
   const acceptedRevivals = [...(access.plan?.acceptedRevivals ?? []), ...(access.acceptedLosses ?? [])];
   const snapshotKey = provideSnapshotKey(clients.s3, description.region, { bucket, prefix });
   const basic: Ports = {
@@ -170,7 +169,8 @@ export function openCluster(access: RunTarget): OpenCluster {
     return new Ec2Machines({ ...parts, site: { ...parts.site, nodes, instanceTags } });
   };
   const resizing = plan.resize && resize && createResizePorts({ ...members, resize, createMachines }, plan);
-  const ports = withVolumeUse({ ...basic, ...rebuilding, ...resizing }, clients.ec2Reads, plan);
+  const restarts = createRestarts(parts, { sshPool, readSecrets, keepSnapshotsMs }, service.name, plan);
+  const ports = withVolumeUse({ ...basic, ...rebuilding, ...resizing, restarts }, clients.ec2Reads, plan);
   return { ports: withStartChecks(ports, plan), reach, [Symbol.asyncDispose]: close };
 }
 

@@ -4,6 +4,7 @@ import { CommandFailed, requireCapability } from '@moult/service';
 import type { Confirm } from '../../rollout/confirm-write-loss.js';
 import type { PlannedRollout, RolloutRequest } from '../../rollout/managed-cluster.js';
 import { decideAction } from '../../rollout/admit-action.js';
+import { knownNodes } from '../../rollout/known-nodes.js';
 import { planRollout } from '../../rollout/plan-rollout.js';
 import { resumeRun, startRun } from '../../rollout/run-rollout.js';
 import { describeLosses } from '../../rollout/state-at-risk.js';
@@ -72,16 +73,6 @@ export async function replace(given: ClusterSession, asked: Selection, confirm: 
   if (rebuiltBy(planned).some((node) => !rebuiltBy(first.planned).includes(node)))
     await confirmRebuild(session, planned, confirm, losses);
   return startRun(cluster, { target, planned, last: cluster.last });
-}
-
-/** Validates the requested node names, and returns them in the cluster's own letter case, without duplicates. */
-export function knownNodes(asked: readonly string[], { nodes }: ClusterDescription): readonly string[] {
-  const names = nodes.map(({ name }) => name);
-  const unknown = asked.filter((one) => !names.some((name) => name.toLowerCase() === one.toLowerCase()));
-  if (unknown.length === 0 && asked.length > 0)
-    return names.filter((name) => asked.some((one) => name.toLowerCase() === one.toLowerCase()));
-  const because = `The cluster has no node ${JSON.stringify(unknown[0] ?? '')}. Its nodes are ${names.join(', ')}.`;
-  throw CommandFailed.ofInput(because);
 }
 
 /**

@@ -55,7 +55,8 @@ export function rollbackImage(
   if (record?.release !== release) return undefined;
   if (plan === null) return record.from;
   const reached = { release, imageId: plan.image.id };
-  if (!isDone(last)) return record.keepsImage === true ? reached : record.from;
+  // A restart changes no instance, however it ends.
+  if (!isDone(last) && plan.strategy !== 'restart') return record.keepsImage === true ? reached : record.from;
   // If Terraform already names a newer image, an upgrade was interrupted before its run was recorded, so the last run's target is the image
   // to return to.
   const isAhead = stack.release === release && ![plan.image.id, record.from?.imageId].includes(stack.imageId);

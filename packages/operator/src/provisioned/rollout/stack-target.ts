@@ -192,7 +192,8 @@ export function createStackDeployment(session: CommandSession, stack: RunStack):
         pending: await listPending(session, planned),
       };
     },
-    finish: async ({ intent, restart, excused, moves }) => {
+    finish: async ({ intent, strategy, restart, excused, moves }) => {
+      if (strategy === 'restart') return;
       // Grows file systems again after the run, because a volume that had no instance could not be grown before.
       await growFileSystems(session, description, { only: moves });
       if (intent !== 'create' && intent !== 'heal') return finishUpgrade(session, description);

@@ -15,6 +15,7 @@ import { knownRoots } from '@moult/rolling-upgrade';
 import {
   errorMessage,
   type Journal,
+  keepsInstances,
   nothingYet,
   type Observation,
   type Plan,
@@ -112,7 +113,7 @@ function chooseImageBefore({ plan, record }: ReportedRun, ran: readonly string[]
 
 /** Whether the run rolls out a launch template that an earlier command applied, for example one that was then refused. */
 function wasAppliedEarlier({ applied }: ReportSource, plan: Plan, { cloud }: Observation): boolean {
-  if (plan.strategy === 'replace-root-volume' || plan.intent === 'heal') return false;
+  if (keepsInstances(plan) || plan.intent === 'heal') return false;
   if (applied.some(({ address }) => address.startsWith('aws_launch_template.'))) return false;
   const replaced = cloud.instances.filter(({ id }) => plan.moves.some(({ from }) => from === id));
   return replaced.some(({ templateVersion }) => templateVersion !== plan.template.version);

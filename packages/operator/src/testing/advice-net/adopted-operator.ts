@@ -2,12 +2,13 @@ import type { Hands, Scenario } from '@moult/rolling-upgrade/simulator';
 import { CommandFailed } from '@moult/service';
 import { vi } from 'vitest';
 import * as clocks from '../../account/runner-clock.js';
-import type { AdoptedSession } from '../../adopted/adopted-target.js';
+import type { AdoptedSession } from '../../adopted/adopted-session.js';
 import { runRecordsOf } from '../../adopted/with-adopted-lease.js';
 import { abortCommand } from '../../commands/abort/index.js';
 import { ClusterError, type ClusterStatus } from '../../commands/api.js';
 import { type Caller, execute, type Execution } from '../../commands/execute.js';
 import { pauseCommand } from '../../commands/pause/index.js';
+import { restartCommand } from '../../commands/restart/index.js';
 import { resumeCommand } from '../../commands/resume/index.js';
 import { rollbackCommand } from '../../commands/rollback/index.js';
 import { statusCommand } from '../../commands/status/index.js';
@@ -24,8 +25,9 @@ import { createTestFrontend } from '../test-frontend.js';
 
 const request = { because: 'advice', writes: false };
 
-const commands: Readonly<Record<string, (caller: Caller) => Promise<Execution<unknown>>>> = {
+const commands: Readonly<Record<string, (caller: Caller, more: object) => Promise<Execution<unknown>>>> = {
   upgrade: (caller) => execute(upgradeCommand, { ...request, image: 'ami-2', serviceVersion: '2' }, caller),
+  restart: (caller, more) => execute(restartCommand, { ...request, ...more }, caller),
   rollback: (caller) => execute(rollbackCommand, request, caller),
   pause: (caller) => execute(pauseCommand, request, caller),
   resume: (caller) => execute(resumeCommand, request, caller),
@@ -41,12 +43,12 @@ export class AdoptedOperator {
   /** Called when a run has passed a step. */
   onStep: (step: string) => void = () => undefined;
   settings: typeof simulatedSettings = simulatedSettings;
-  readonly #world: AdoptedScenario;
+  readonly world: AdoptedScenario;
   #interrupt = new AbortController();
   #holders = 0;
 
   private constructor(world: AdoptedScenario) {
-    this.#world = world;
+    this.world = world;
     this.scenario = world.scenario;
     this.account = { hands: world.scenario.hands(), store: world.store };
     vi.spyOn(clocks, 'runnerClock').mockImplementation(() => this.account.hands.ports.clock);
@@ -75,8 +77,8 @@ export class AdoptedOperator {
     return true;
   }
 
-  /** Runs a command line without the program and the cluster's name. */
-  async run(line: string): Promise<CommandEnd> {
+  /** Runs a command line without the program and the cluster's name. `more` are the options of a restart. */
+  async run(line: string, more: object = {}): Promise<CommandEnd> {
     const command = commands[line.split(' ')[0] ?? ''];
     if (command === undefined) throw new Error(`unexpected command: ${line}`);
     this.scenario.world.time.pass(5_000);
@@ -87,7 +89,7 @@ export class AdoptedOperator {
       Promise.reject(new Error(`${line} does not end: ${lines.at(-1) ?? ''}`)),
     );
     try {
-      const { result, next } = await Promise.race([command(this.#createCaller(lines)), endless]);
+      const { result, next } = await Promise.race([command(this.#createCaller(lines), more), endless]);
       const status = line === 'status' ? { status: result as ClusterStatus } : {};
       return { exitCode: 0, reasons: [], next: formatStep(next), said: lines.join('\n'), ...status };
     } catch (error) {
@@ -100,7 +102,7 @@ export class AdoptedOperator {
   }
 
   #createCaller(lines: string[]): Caller {
-    const { account, cluster, opened } = this.#world.session;
+    const { account, cluster, opened } = this.world.session;
     const [{ ports }, { signal }] = [this.account.hands, this.#interrupt];
     const say = (line: string): void => void lines.push(line);
     const interrupts = {
@@ -125,6 +127,6 @@ export class AdoptedOperator {
           this.onStep(event.entry.fact.step);
       },
     });
-    return { ...callAdopted({ ...this.#world, session }), openFrontend: () => frontend };
+    return { ...callAdopted({ ...this.world, session }), openFrontend: () => frontend };
   }
 }

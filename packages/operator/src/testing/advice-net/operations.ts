@@ -49,6 +49,12 @@ export const adoptedPoints: readonly Point[] = [
   ...at(3, ['hand-over', 'replace-root']),
 ];
 
+const restarting = [
+  ...at(1, ['set-guard', 'take-down']),
+  ...at(2, ['hand-over', 'take-down', 'start-service', 'prove']),
+  ...at(3, ['hand-over', 'take-down']),
+];
+
 const once = at(1, ['set-guard', ...replacing]);
 
 function edit(changes: Parameters<SimulatedOperator['edit']>[0]): NetOperation['prepare'] {
@@ -74,6 +80,8 @@ export const netOperations: Readonly<Record<string, NetOperation>> = {
   upgrade: { prepare: edit({ version: '2' }), points: rolling },
   rollback: { prepare: after(['apply'], 'rollback'), points: rolling },
   rotation: { prepare: () => 'renew-certificates', points: rolling },
+  restart: { prepare: () => 'restart', points: restarting },
+  reboot: { prepare: () => 'restart --reboot', points: [...restarting, ...at(2, ['reboot'])] },
   repair: {
     prepare: ({ scenario }) => {
       breakNode(scenario, 'kv-2', 'terminated');

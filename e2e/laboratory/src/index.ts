@@ -23,4 +23,4 @@ export {
 } from './postgres.js';
 export { type ExpectedHalt, expectHalt, expectReason, expectReasons } from './reasons.js';
 export { settingsWith } from './settings.js';
-export type { Child, CommandEnd } from './run-command.js';
+export { buildEndVariables, type Child, type CommandEnd } from './run-command.js';

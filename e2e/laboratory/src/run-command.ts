@@ -37,6 +37,15 @@ export interface Interference {
 /** The path of the module that kills a command at a journal write. It is loaded as TypeScript source, like the rest of this test package. */
 const endAt = join(import.meta.dirname, 'end-at.ts');
 
+/** The environment variables with which a Node.js program kills or freezes itself at a write of its journal. */
+export function buildEndVariables(moment: Moment): Readonly<Record<string, string>> {
+  const tsx = pathToFileURL(createRequire(import.meta.url).resolve('tsx')).href;
+  return {
+    NODE_OPTIONS: `--import ${tsx} --import ${pathToFileURL(endAt).href}`,
+    MOULT_TEST_END_AT: JSON.stringify(moment),
+  };
+}
+
 /** Runs a command from its compiled package, as a user would. */
 export function runCommand(
   [script, ...rest]: readonly [script: string, ...string[]],
@@ -44,14 +53,8 @@ export function runCommand(
   interference: Interference = {},
 ): Promise<CommandEnd> {
   const { endsAt } = interference;
-  const tsx = pathToFileURL(createRequire(import.meta.url).resolve('tsx')).href;
-  const loaded = endsAt === undefined ? [] : ['--import', tsx, '--import', endAt];
-  const args = [...loaded, join(root, script), ...rest];
-  return runToEnd(
-    [process.execPath, ...args],
-    { ...env, MOULT_TEST_END_AT: JSON.stringify(endsAt) },
-    interference,
-  );
+  const variables = { ...env, ...(endsAt && buildEndVariables(endsAt)) };
+  return runToEnd([process.execPath, join(root, script), ...rest], variables, interference);
 }
 
 /** Runs a line unchanged in a shell, such as a command's `next:` hint. */

@@ -23,17 +23,19 @@ variable "roles" {
 
 locals {
   ports = {
-    cassandra  = [22, 7000, 9042]
-    consul     = [22, 8300, 8301, 8500]
-    etcd       = [22, 2379, 2380]
-    kafka      = [22, 9092, 9093]
-    mongodb    = [22, 27017]
-    nomad      = [22, 4646, 4647, 4648]
-    opensearch = [22, 9200, 9300]
-    patroni    = [22, 2379, 2380, 5432, 8008]
-    valkey     = [22, 6379, 26379]
-    vault      = [22, 8200, 8201]
-    zookeeper  = [22, 2181, 2888, 3888, 8080]
+    cassandra        = [22, 7000, 9042]
+    consul           = [22, 8300, 8301, 8500]
+    etcd             = [22, 2379, 2380]
+    kafka            = [22, 9092, 9093]
+    mongodb          = [22, 27017]
+    mongodb-xfs      = [22, 27017]
+    nomad            = [22, 4646, 4647, 4648]
+    opensearch       = [22, 9200, 9300]
+    patroni          = [22, 2379, 2380, 5432, 8008]
+    patroni-packages = [22, 2379, 2380, 5432, 8008]
+    valkey           = [22, 6379, 26379]
+    vault            = [22, 8200, 8201]
+    zookeeper        = [22, 2181, 2888, 3888, 8080]
   }
   nodes = {
     for index, role in var.roles : "${var.service}-${substr("abcdefghijklmnopqrstuvwxyz", index, 1)}" => {

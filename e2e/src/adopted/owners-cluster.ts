@@ -1,11 +1,12 @@
 import { randomUUID } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { DescribeImagesCommand } from '@aws-sdk/client-ec2';
 import { newLoginKey, poll, RootSshPool, SshFailed, type SshSession } from '@moult/aws/internal';
 import { loadDefinition } from '@moult/image-builder';
-import { createBuildSubnet } from '@moult/laboratory';
+import { buildEndVariables, createBuildSubnet, type Moment } from '@moult/laboratory';
 import { openCloud, provideImage, type RehearsalCloud, workspace } from '@moult/rehearsal';
 import { execa } from 'execa';
 import { z } from 'zod';
@@ -31,7 +32,7 @@ export class OwnersCluster implements AsyncDisposable {
   /** The folder that `moult` runs in. */
   workingFolder: string = workspace;
   readonly place: RehearsalCloud;
-  /** The AMI ids of the cluster's old (`v1`) and new (`v2`) image. */
+  /** The AMI ids of the cluster's old (`v1`) and new (`v2`) image. They are equal if the cluster has only one. */
   readonly images: Readonly<Record<'v1' | 'v2', string>>;
   readonly #endsCloud: boolean;
   readonly #folder: string;
@@ -74,10 +75,9 @@ export class OwnersCluster implements AsyncDisposable {
       }));
     const folder = await mkdtemp(join(tmpdir(), 'moult-owner-'));
     try {
-      const images = {
-        v1: await buildImage(place, `${service}/image/v1`, say),
-        v2: await buildImage(place, `${service}/image/v2`, say),
-      };
+      const v1 = await buildImage(place, `${service}/image/v1`, say);
+      const hasNewImage = existsSync(join(import.meta.dirname, service, 'image/v2'));
+      const images = { v1, v2: hasNewImage ? await buildImage(place, `${service}/image/v2`, say) : v1 };
       const { privateKey, publicKey } = newLoginKey('team');
       await writeFile(join(folder, 'team.key'), privateKey, { mode: 0o600 });
       const own = (await readdir(join(import.meta.dirname, service))).filter((file) =>
@@ -180,6 +180,15 @@ export class OwnersCluster implements AsyncDisposable {
       onLine(line, (signal = 'SIGINT') => child.kill(signal));
     const { exitCode, stdout, stderr } = await child;
     return { code: exitCode, said: stderr, data: stdout };
+  }
+
+  /** Runs `moult`, which kills itself at a write of its journal. */
+  killMoult(
+    args: readonly string[],
+    moment: Moment,
+    env: Readonly<Record<string, string>> = {},
+  ): Promise<Ended> {
+    return this.moult(args, undefined, { ...env, ...buildEndVariables(moment) });
   }
 
   /** Writes a file into the folder of the simulated user's Terraform configuration, and returns its path. */

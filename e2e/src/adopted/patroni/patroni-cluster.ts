@@ -75,7 +75,8 @@ systemctl start etcd patroni`);
   };
 }
 
-function applicationOf(member: OwnersPatroni['member']): Client {
+/** An application that writes to the primary, and reads from any member. */
+export function applicationOf(member: OwnersPatroni['member']): Client {
   const rows = new Map<string, ReadonlyMap<string, string>>();
   return {
     write: (address, key) => member(address).writeKey({ key, value: Buffer.from(key).toString('base64') }),

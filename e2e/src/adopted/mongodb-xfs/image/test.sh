@@ -1,0 +1,3 @@
+set -eu
+tar -tf /srv/mongodb.tar ./bin/mongod
+mkfs.xfs -V

@@ -1,0 +1,75 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { imageStore, Laboratory } from '@moult/laboratory';
+import { type ClusterConnection, requireCapability } from '@moult/service';
+import { expect, test } from 'vitest';
+import { loadService } from '../own-cluster/load-service.js';
+import { createSmallCluster } from '../own-cluster/small-cluster.js';
+import { TeamFolder } from '../own-cluster/team-folder.js';
+import { findLongestPause } from '../own-cluster/timed-writer.js';
+import { sizeForHeavyLoad, startHeavyLoad } from '../test-support/heavy-load.js';
+import { formatPairs, type Pair } from './pairs.js';
+
+/** The interval between queries of the member (ms), which is the precision of its time out. */
+const queryEveryMs = 50;
+
+/** A member counts as back once it has answered for this long (ms). */
+const settleMs = 10_000;
+
+const pairCount = 3;
+
+test.each(['etcd', 'postgres'])(
+  '`moult restart` and `systemctl restart` take turns on a follower of %s, idle and under heavy load',
+  async (name) => {
+    await using team = await TeamFolder.withCheckout();
+    await using lab = await Laboratory.open(await loadService(name), 3, [], { imageStore });
+    await createSmallCluster(team, lab, await sizeForHeavyLoad(lab));
+    await using opened = await lab.openForObservation();
+    const measurePairs = async (work: string): Promise<readonly Pair[]> => {
+      const measure = (restart: (node: string) => Promise<unknown>) =>
+        measureTimeOut(lab, opened.reach, restart);
+      const pairs: Pair[] = [];
+      while (pairs.length < pairCount) {
+        const ms = await measure((node) => team.moult(`restart dev ${node} --yes`));
+        const baselineMs = await measure((node) => lab.root(node, `systemctl restart ${name}`));
+        pairs.push({ work, ms, baselineMs });
+      }
+      return pairs;
+    };
+    const idle = await measurePairs(`${name}, idle`);
+    await using _load = await startHeavyLoad(lab);
+    const pairs = [...idle, ...(await measurePairs(`${name}, heavy load`))];
+    process.stdout.write(`${JSON.stringify(pairs)}\n${formatPairs(pairs).join('\n')}\n`);
+  },
+  1_800_000,
+);
+
+/** Restarts a follower, and returns the longest time (ms) in which it did not report itself as a voter with a leader. */
+async function measureTimeOut(
+  { service }: Laboratory,
+  reach: ClusterConnection,
+  restart: (node: string) => Promise<unknown>,
+): Promise<number> {
+  const { quorumProbe } = await requireCapability(service, 'workload')();
+  const readLeader = async (node: string): Promise<string | null> => {
+    const said = await quorumProbe(node, reach).look(AbortSignal.timeout(1_000));
+    return said.kind === 'ok' && said.result.role === 'voter' ? (said.result.leader ?? null) : null;
+  };
+  const leaders = await Promise.all(reach.nodes.map(readLeader));
+  const follower = reach.nodes.findLast((node, at) => ![node, null].includes(leaders[at] ?? null)) ?? '';
+  const [answered, from, stopping] = [[] as number[], Date.now(), new AbortController()];
+  const querying = (async () => {
+    while (!stopping.signal.aborted) {
+      if ((await readLeader(follower).catch(() => null)) !== null) answered.push(Date.now());
+      await sleep(queryEveryMs);
+    }
+  })();
+  try {
+    await restart(follower);
+    await expect.poll(() => readLeader(follower), { timeout: 120_000, interval: 500 }).not.toBeNull();
+    await sleep(settleMs);
+  } finally {
+    stopping.abort();
+    await querying;
+  }
+  return findLongestPause(answered, from, Date.now()) * 1_000;
+}

@@ -3,6 +3,7 @@ import { expectReason } from '@moult/laboratory';
 import cassandra from 'cassandra-driver';
 import { expect, onTestFinished, test } from 'vitest';
 import { type Ended, OwnersCluster } from './owners-cluster.js';
+import { expectUpgradeBlocker } from './upgrade-blocker.js';
 
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
@@ -33,9 +34,12 @@ test('a ring with authentication is adopted and upgraded', async () => {
   await owner.onNodes("until journalctl -u cassandra | grep -q 'Startup complete'; do sleep 2; done");
   const client = await connect(Object.values(await owner.nodes()).map(({ address }) => address));
   const password = randomBytes(12).toString('hex');
+  const buildLogin = (user: string) => ({
+    CASSANDRA_USERNAME: user,
+    CASSANDRA_PASSWORD: user === 'cassandra' ? user : password,
+  });
   const moult = async (line: string, expected = 0, user = 'upgrades'): Promise<Ended> => {
-    const login = { CASSANDRA_USERNAME: user, CASSANDRA_PASSWORD: user === 'cassandra' ? user : password };
-    const ended = await owner.moult(line.split(' '), say, login);
+    const ended = await owner.moult(line.split(' '), say, buildLogin(user));
     expect(ended.code, ended.said).toBe(expected);
     return ended;
   };
@@ -56,7 +60,7 @@ test('a ring with authentication is adopted and upgraded', async () => {
     await client.execute(cql);
   const hints = '/var/lib/cassandra/hints';
   await owner.onNodes(`mv ${hints} /var/tmp/hints && ln -s /var/tmp/hints ${hints}`, ['cassandra-b']);
-  expectReason(await moult(adopt, 4), 'data-on-root');
+  await expectUpgradeBlocker(owner, adopt.split(' '), 'data-on-root', buildLogin('upgrades'));
   await owner.onNodes(`rm ${hints} && mv /var/tmp/hints ${hints}`, ['cassandra-b']);
 
   await moult(adopt);

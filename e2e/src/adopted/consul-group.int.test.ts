@@ -10,6 +10,7 @@ import { createBuildSubnet, expectReason } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { type Ended, OwnersCluster } from './owners-cluster.js';
 import { OwnersTraffic } from './owners-traffic.js';
+import { expectUpgradeBlocker } from './upgrade-blocker.js';
 
 // These tests follow the adoption guide for Consul servers in one Auto Scaling group, with their data on the root volumes.
 
@@ -77,7 +78,7 @@ async function build(script: string): Promise<Ended> {
 }
 
 test('the data is moved off the root volumes while the group is suspended', async () => {
-  expectReason(await owner.moult(adopt), 'data-on-root');
+  await expectUpgradeBlocker(owner, adopt, 'data-on-root');
   done(await owner.moult([...adopt, '--move-data'], print));
   const calls =
     owner.place.local?.calls({ action: ['SuspendProcesses', 'AttachVolume', 'ResumeProcesses'] }) ?? [];

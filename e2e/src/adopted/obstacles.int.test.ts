@@ -14,6 +14,7 @@ import type { Reason } from '@moult/service';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { OwnersTraffic } from './owners-traffic.js';
 import { type Ended, OwnersCluster } from './owners-cluster.js';
+import { expectUpgradeBlocker } from './upgrade-blocker.js';
 
 // These tests cover the blockers of an adoption, and how the cluster's owner fixes each one.
 
@@ -134,8 +135,7 @@ test('data volumes that are not separate Terraform resources', async () => {
   const state = JSON.parse(await owner.terraform('state', 'pull')) as { resources: { type: string }[] };
   const resources = state.resources.filter(({ type }) => type !== 'aws_volume_attachment');
   const file = await owner.keep('state.json', JSON.stringify({ ...state, resources }));
-  const { code, said } = await owner.moult([...adopt, '--terraform-state', file]);
-  refused({ code, said, data: '' }, 'inline-data-volume');
+  const said = await expectUpgradeBlocker(owner, [...adopt, '--terraform-state', file], 'inline-data-volume');
   expect(said).toContain('to = aws_volume_attachment.');
 });
 
@@ -143,9 +143,9 @@ test('a drop-in that was written after the first boot', async () => {
   const dropIn = '/etc/systemd/system/etcd.service.d/limits.conf';
   const write = `mkdir -p $(dirname ${dropIn}) && printf '[Service]\\nLimitNOFILE=40000\\n' >${dropIn}`;
   await owner.onNodes(`${write} && systemctl daemon-reload`, ['etcd-a']);
-  const ended = await owner.moult(adopt);
+  const said = await expectUpgradeBlocker(owner, adopt, 'files-missing');
   await owner.onNodes(`rm ${dropIn} && systemctl daemon-reload`, ['etcd-a']);
-  refused(ended, 'files-missing', `${dropIn} (etcd-a)`);
+  expect(said).toContain(`${dropIn} (etcd-a)`);
 });
 
 test('the cluster is adopted once all blockers are fixed', async () => done(await owner.moult(adopt)));
@@ -234,7 +234,7 @@ test('data on root volumes is moved to data volumes, and then the nodes are upgr
   done(await owner.moult(['cluster', 'release', 'kv', '--delete-snapshots']));
   await owner.changeUserData(await userData('user-data.sh'), healthy, ['etcd-b']);
   await owner.onNodes(ontoRoot);
-  refused(await owner.moult([...adopt, '--yes-missing-files']), 'data-on-root');
+  await expectUpgradeBlocker(owner, [...adopt, '--yes-missing-files'], 'data-on-root');
   // Without the Terraform state, Moult cannot tell whether Terraform tolerates another volume on its instances.
   expectReasons(await owner.moult([...adopt, '--yes-missing-files', '--move-data']), [
     'terraform-state-required',

@@ -1,11 +1,12 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { GetObjectCommand, ListBucketsCommand, ListObjectsV2Command } from '@aws-sdk/client-s3';
-import { createBuildSubnet, expectReasons } from '@moult/laboratory';
+import { createBuildSubnet } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Ended, OwnersCluster } from './owners-cluster.js';
 import { OwnersTraffic } from './owners-traffic.js';
 import { installScript, issue, provision, tlsClient } from './provisioned/provision.js';
+import { expectUpgradeBlocker } from './upgrade-blocker.js';
 
 // In these tests, a user installs etcd on stock instances over SSH, with a certificate per node, then follows the adoption guide without
 // any manual repair.
@@ -62,7 +63,7 @@ const toNewImage = (verb: string): string => `cluster ${verb} kv --image ${image
 
 test('adopt proposes each node’s files, and asks for the program and the unit to be in the image', async () => {
   const adopt = 'adopt kv --tag Role=etcd --reached-at private --terraform ignores-ami --yes';
-  expectReasons(await moult(adopt), ['files-missing']);
+  output.push(await expectUpgradeBlocker(owner, adopt.split(' '), 'files-missing', variables));
   const { data, said } = await succeeds(`${adopt} --yes-missing-programs --carry /etc/backup.conf --json`);
   const nodes = Object.keys(keys).map((name) => {
     const tls = ['ca', `${name}-key`, name, 'first'].map((file) => `/etc/ssl/etcd/${file}.pem`);

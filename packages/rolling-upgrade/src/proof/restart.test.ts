@@ -192,7 +192,9 @@ test('a reboot whose answer was lost is not repeated while the instance is booti
   let bootedAt = 0;
   restarts.look = (instance) => {
     const seen = look(instance);
-    return { ...seen, answer: { ...seen.answer, isBooting: time.now < bootedAt } };
+    // A companion starts before the member.
+    const booting = { isBooting: true, units: 'mixed' } as const;
+    return time.now < bootedAt ? { ...seen, answer: { ...seen.answer, ...booting } } : seen;
   };
   restarts.carryOut = (effect, call) => {
     const outcome = carryOut(effect, call);

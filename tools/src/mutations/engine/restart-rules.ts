@@ -37,6 +37,13 @@ export const restartRules: readonly Mutation[] = [
     test: [proof, 'a reboot whose answer was lost'],
   },
   {
+    rule: 'a node that is booting is not stopped for its reboot again',
+    file: steps,
+    find: 'if (hasLeftBoot(here))',
+    put: 'if (false)',
+    test: [proof, 'a reboot whose answer was lost'],
+  },
+  {
     rule: "a stopped member's node is rebooted only if the cluster can spare it",
     file: steps,
     find: 'canSpareNode, drained',

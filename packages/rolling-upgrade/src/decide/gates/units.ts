@@ -102,13 +102,18 @@ export function noStrayServer(here: NodeSite): Verdict {
     : no('no-stray-server', `${stray} runs a server on the member's data: stop and disable it`);
 }
 
-/** Gate: the instance runs another boot than the one that the journal names, and is ready to start its member. */
+/** Whether the instance runs another boot than the one that the journal names. */
+export function hasLeftBoot(here: NodeSite): boolean {
+  const [effect, units] = [findJournaled(here, 'reboot'), unitsOf(here)];
+  return effect?.kind === 'reboot' && units !== null && effect.boot !== units.boot;
+}
+
+/** Gate: the instance has rebooted, and is ready to start its member. */
 export function rebooted(here: NodeSite): Verdict {
   const on = 'rebooted';
   const units = unitsOf(here);
   if (units === null) return notYet(on, describeSilence(here));
-  const effect = findJournaled(here, 'reboot');
-  if (effect?.kind !== 'reboot' || effect.boot === units.boot) return notYet(on, 'it has not rebooted yet');
+  if (!hasLeftBoot(here)) return notYet(on, 'it has not rebooted yet');
   return units.isBooting && units.start === null ? notYet(on, 'it is booting') : holds(on, 'it has rebooted');
 }
 

@@ -11,6 +11,7 @@ import { sameMember } from '../gates/root.js';
 import { callsInEffect, safeToStop } from '../gates/safe-to-stop.js';
 import {
   findJournaled,
+  hasLeftBoot,
   memberRestarted,
   noStrayServer,
   peersObserved,
@@ -167,6 +168,8 @@ function canSpareNode(here: NodeSite): Verdict {
 
 /** Gate: a reboot stops no running member unchecked. A package that a script installs may have started it. */
 function mayReboot(here: NodeSite): Verdict {
+  // Units that start during the new boot are no reason to stop the node again.
+  if (hasLeftBoot(here)) return notApplicable('service-stopped');
   const stopped = staysStopped(here);
   if (stopped.kind !== 'reopen' || here.plan.inPlace?.script === undefined) return stopped;
   const whole = othersWhole(here);

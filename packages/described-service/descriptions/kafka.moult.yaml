@@ -31,7 +31,10 @@ members: ['quorum.filter(m, int(quorum[0].caughtUp) - int(m.caughtUp) < 10000).m
 healthy: ["quorum[0].status == 'Leader'"]
 starting: has(node.starting)
 requires:
-  - { value: node.directories, is: '1', because: Moult keeps only one log directory per node }
+  - value: node.directories
+    is: '1'
+    because: Moult keeps only one log directory per node
+    endangers: replacement
   # A created cluster lacks a voter while one is rebuilt.
   - value: created || size(quorum.filter(m, m.status != 'Observer')) >= 3
     is: true

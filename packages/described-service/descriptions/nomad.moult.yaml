@@ -19,16 +19,12 @@ position: self.stats.raft.applied_index
 healthy: [{ health.server.ok: true }]
 noQuorum: [No cluster leader]
 requires:
-  - {
-      value: self.config.LeaveOnTerm,
-      is: false,
-      because: a stopped server would leave the cluster; remove leave_on_terminate,
-    }
-  - {
-      value: self.config.LeaveOnInt,
-      is: false,
-      because: a stopped server would leave the cluster; remove leave_on_interrupt,
-    }
+  - value: self.config.LeaveOnTerm
+    is: false
+    because: a stopped server would leave the cluster; remove leave_on_terminate, and restart each server once by hand, waiting until nomad operator raft list-peers shows it as a voter before the next
+  - value: self.config.LeaveOnInt
+    is: false
+    because: a stopped server would leave the cluster; remove leave_on_interrupt, and restart each server once by hand, waiting until nomad operator raft list-peers shows it as a voter before the next
   - value: self.config.Autopilot.CleanupDeadServers
     is: false
     because: Raft snapshots lack the autopilot settings, so a new leader takes them from its file; set cleanup_dead_servers = false there

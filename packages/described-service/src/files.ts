@@ -46,10 +46,12 @@ const releasedDigests: Readonly<Record<string, readonly string[]>> = {
     '66d482a2f81e058a28f75dc8ceb9505f23a4609b559d6eb03cbaf7685ce6f157',
     'e5a0840abd12212f04ebe78415af0161005708545f9b04424a7a9a4174a03da0',
     '688fafeba6b871560e97ed634953d247c381e3fbf7172c1e4ca9e044db1d32c0',
+    '10aa831908774589ef4f8b0f3cf283a0304ca7fc7351cef5d2781abc0c9145be',
   ],
   nomad: [
     '4ee38398d9fd55aee6024129433bd0e9afdf8e581fe5c06dcf927e219416fde7',
     'df4e2fe04b5b2b3bcd8c2c77db010eee94b3e8a5ed5c34546fffa2c2d298c1f1',
+    'eff189075d8f18b5584983ef3d38f72f7e62c8f12fd83922d4e8b51a941b909c',
   ],
   opensearch: ['abfe74cae312c38090665def87b51a949f68355efd6839059a56df020df52868'],
   valkey: [

@@ -76,6 +76,7 @@ async function findLayoutProblems(
     value: 'unsupported',
     because: `${problem}; data, commit log and hints must share one folder on one volume`,
     by: 'image',
+    endangers: 'replacement',
   }));
 }
 

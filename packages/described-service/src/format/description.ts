@@ -140,7 +140,12 @@ export interface Description extends Readonly<
   readonly healthy: readonly (Readonly<Record<string, Scalar>> | string)[];
   readonly starting?: string;
   readonly noQuorum?: readonly string[];
-  readonly requires?: readonly { readonly value: string; readonly is: Scalar; readonly because: string }[];
+  readonly requires?: readonly {
+    readonly value: string;
+    readonly is: Scalar;
+    readonly because: string;
+    readonly endangers?: 'replacement';
+  }[];
   readonly needs?: readonly Need[];
   readonly handOver?: Call;
   readonly marker?: { readonly write: Call; readonly read?: Call & { readonly value?: string } };

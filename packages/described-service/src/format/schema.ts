@@ -148,7 +148,17 @@ export const descriptionSchema: z.ZodType<Description> = z.strictObject({
     .exactOptional()
     .describe('Texts in the answers or errors of a member without a quorum.'),
   requires: z
-    .array(z.strictObject({ value: path, is: scalar, because: z.string().min(1) }))
+    .array(
+      z.strictObject({
+        value: path,
+        is: scalar,
+        because: z.string().min(1),
+        endangers: z
+          .literal('replacement')
+          .exactOptional()
+          .describe('Set if the requirement does not concern restarts.'),
+      }),
+    )
     .exactOptional()
     .describe('Settings without which no member is stopped.'),
   needs: z

@@ -156,6 +156,8 @@ export interface Unmet {
   readonly setting: string;
   readonly value: string;
   readonly because: string;
+  /** Present if it does not concern restarts. */
+  readonly endangers?: 'replacement';
 }
 
 /** The requirements under the description's `requires` key that a member does not meet. Pure. */
@@ -164,9 +166,11 @@ export function unmetRequirements(
   answers: Answers,
   values: ReadonlyMap<string, string>,
 ): readonly Unmet[] {
-  return requires.flatMap(({ value: setting, is, because }) => {
+  return requires.flatMap(({ value: setting, is, because, ...scope }) => {
     const value = valueAt(answers, setting);
     const isMet = value !== undefined && value === fill(String(is), values);
-    return isMet ? [] : [{ setting, value: value ?? 'missing', because: because.replace(/\.$/, '') }];
+    return isMet
+      ? []
+      : [{ setting, value: value ?? 'missing', because: because.replace(/\.$/, ''), ...scope }];
   });
 }

@@ -15,7 +15,7 @@ export async function checkDirectories(
 ): Promise<readonly Unmet[]> {
   const paths = [...new Set(directories.map((source) => valueAt(answers, source) ?? 'missing'))];
   const unmet = (because: string): readonly Unmet[] => [
-    { setting: 'directories', value: member.redact(paths.join(', ')), because },
+    { setting: 'directories', value: member.redact(paths.join(', ')), because, endangers: 'replacement' },
   ];
   if (paths.length < 2 && !paths.includes('missing')) return [];
   if (!paths.every((path) => path.startsWith('/'))) return unmet('each must be an absolute path');

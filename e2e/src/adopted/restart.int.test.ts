@@ -24,7 +24,6 @@ async function runWithKills(line: string, steps: readonly string[]): Promise<voi
     killsAround(step, step.endsWith('-restart') || step === 'prove' ? 'wait' : 'effect'),
   )) {
     const { said } = await owner.killMoult(line.split(' '), moment, settings);
-    say(`${JSON.stringify(moment)}\n${said}`);
     expect(said, JSON.stringify(moment)).toContain('SIGKILL to itself');
   }
   await moult(line);
@@ -112,12 +111,17 @@ test('a script that restarts a peer halts the run', async () => {
 test.each([
   ['data-not-mounted-at-boot', 'mv /etc/fstab /root; : >/etc/fstab', 'mv /root/fstab /etc'],
   [
+    'data-not-mounted-at-boot',
+    "sed -i.kept 's|^[^ #]* */var/lib/etcd |/dev/xvdz /var/lib/etcd |' /etc/fstab",
+    'mv /etc/fstab.kept /etc/fstab',
+  ],
+  [
     'boot-script-destroys-data',
     "mkdir -p /var/lib/cloud/scripts/per-boot; printf '#!/bin/sh\\nmkfs.ext4 /dev/sdf\\n' >/var/lib/cloud/scripts/per-boot/disk",
     'rm /var/lib/cloud/scripts/per-boot/disk',
   ],
 ])(
-  'a reboot is refused with %s',
+  'a reboot is refused with %s: %#',
   async (reason, plant, remove) => {
     await owner.onNodes(plant, ['etcd-c']);
     const refused = await moult('cluster restart kv --reboot --yes', 4);

@@ -15,6 +15,10 @@ export interface RestartFacts {
   readonly unmounted: readonly string[];
   /** The mount points with data for which the service does not wait at boot. */
   readonly unordered: readonly string[];
+  /** The mount points with data whose device `/etc/fstab` names by a number that can change at boot. */
+  readonly misnamed: readonly string[];
+  /** The mount points with data on instance store. */
+  readonly ephemeral: readonly string[];
   /** The scripts and cloud-init configurations that run at every boot. They may contain secrets. */
   readonly bootFiles: readonly { readonly path: string; readonly text: string }[];
 }
@@ -27,6 +31,8 @@ const schema: z.ZodType<RestartFacts> = z.object({
   servers: z.array(z.string()),
   unmounted: z.array(z.string()),
   unordered: z.array(z.string()),
+  misnamed: z.array(z.string()),
+  ephemeral: z.array(z.string()),
   bootFiles: z.array(
     z.object({
       path: z.string(),

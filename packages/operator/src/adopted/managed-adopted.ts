@@ -26,6 +26,7 @@ import { previewImageCheck, requireSafeImage } from './require-safe-image.js';
 import { describeSuspension, resumeGroups } from './suspended-groups.js';
 import type { OperationCommand } from '../state/operation.js';
 import type { AdoptedSession } from './adopted-session.js';
+import { requireUpgradable } from './strategies.js';
 import { runRecordsOf } from './with-adopted-lease.js';
 
 /** The options of a command for an adopted cluster. */
@@ -137,6 +138,8 @@ function addSteps(managed: ManagedCluster, command: OperationCommand, parts: Ado
     check: async () => adoptedTarget(await connect(), await wanted()),
     prepare: (checked) => prepare(parts, checked),
     previous: async () => {
+      // A cluster that was adopted again may have gained data on the root volumes that a rollback discards.
+      requireUpgradable(account, cluster);
       const target = await loadRollbackTarget(account, cluster.name, last.progress);
       return { ...admitted, check: async (request) => checkRollback(await connect(), target, request) };
     },

@@ -127,7 +127,14 @@ function sessionTo(id: string, facts: object): SshSession {
     target: { name: id, user: 'admin', hostKeys: [{ type: 'ssh-ed25519', blob: blob.toString('base64') }] },
     exec: (command: string) => {
       const isFound = /ledger\W+ledgerd\W+books\/\*\.db\W+\+ledger\W+auditor/.test(command);
-      const atBoot = { leaves: false, unmounted: [], unordered: [], bootFiles: [] };
+      const atBoot = {
+        leaves: false,
+        unmounted: [],
+        unordered: [],
+        misnamed: [],
+        ephemeral: [],
+        bootFiles: [],
+      };
       const stdout = JSON.stringify({
         arch: 'x86_64',
         servers: [],

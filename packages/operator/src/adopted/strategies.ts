@@ -61,7 +61,7 @@ export function recordBlockers(findings: readonly Finding[]): Pick<AdoptedCluste
 const rechecked: readonly string[] = ['user-data-destroys-data', 'unsafe-setting'] satisfies Reason[];
 
 /**
- * Safety rule: a cluster is not upgraded if its adoption has found that a new root volume would lose data or files.
+ * Safety rule: a cluster is neither upgraded nor rolled back if its adoption has found that a new root volume would lose data or files.
  * @throws {CommandFailed} (4) with the recorded blockers.
  */
 export function requireUpgradable(
@@ -76,7 +76,7 @@ export function requireUpgradable(
     );
   if (found.length === 0) return;
   const lines = [
-    `${name} cannot be upgraded as it was adopted. Fix this, release it, and adopt it again:`,
+    `${name} cannot get other root volumes as it was adopted. Fix this, release it, and adopt it again:`,
     ...findingLines(found),
   ];
   throw CommandFailed.of([...new Set(found.map(({ reason }) => reason))], 4, lines, hints.other('release'));

@@ -3,6 +3,7 @@ import type { Observation, Plan, Release, RestartOptions } from '@moult/rolling-
 import { CommandFailed } from '@moult/service';
 import { reasonPlaceholder } from '../messages/command-hints.js';
 import { createDecline } from '../messages/outcome.js';
+import { findUnreportedRestart } from '../state/reported-restart.js';
 import { admitVersion, decideAction } from './admit-action.js';
 import type { Confirm } from './confirm-write-loss.js';
 import { knownNodes } from './known-nodes.js';
@@ -40,12 +41,16 @@ export async function restartCluster(
   const { cluster } = action;
   const { runner, last } = cluster;
   const nodes = asked.nodes.length === 0 ? site.nodes.map(({ name }) => name) : knownNodes(asked.nodes, site);
+  const isSame = isSameRestart(last.progress.plan, { ...asked, nodes });
   if (action.kind === 'resume') {
-    if (isSameRestart(last.progress.plan, { ...asked, nodes })) return resumeRun(cluster, action.record);
+    if (isSame) return resumeRun(cluster, action.record);
     const because =
       'A restart of other nodes, or with other options, is unfinished. Resume it, or abort it first.';
     throw CommandFailed.of('under-way', 4, because, runner.hints.other('resume', reasonPlaceholder));
   }
+  // Safety rule: an operator who repeats a killed command does not know whether its run had completed.
+  const unreported = await findUnreportedRestart(cluster.records, last);
+  if (unreported !== null && isSame) return resumeRun(cluster, unreported);
   const target = await site.openTarget(cluster, nodes);
   const only = { nodes, rebuild: false };
   const planned = await planRollout(target, { ...upgradeRequest(cluster), intent: 'restart', only });

@@ -224,7 +224,9 @@ async function verifyRun(cluster: AdmittedCluster, deployment: Deployment, plan:
     await deployment.finish(plan, last);
     return {};
   }
-  const after = await (isRestart ? verifyRestarted : verifyConverged)(runner, deployment, { plan, last });
+  const after = isRestart
+    ? await verifyRestarted(cluster, deployment, { plan, last })
+    : await verifyConverged(runner, deployment, { plan, last });
   const finalizer = await cluster.finalizer();
   if (finalizer !== null) sayPending(runner, finalizer.finalization, after.service);
   return { after };

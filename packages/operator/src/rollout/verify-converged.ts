@@ -1,7 +1,8 @@
 import { listProblems, type Observation, type Plan } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
-import type { ObservedRun } from '../state/current-run.js';
-import type { Deployment, Runner } from './managed-cluster.js';
+import { type ObservedRun, runToResume } from '../state/current-run.js';
+import { recordReportedRestart } from '../state/reported-restart.js';
+import type { AdmittedCluster, Deployment, Runner } from './managed-cluster.js';
 import { planRollout } from './plan-rollout.js';
 
 /**
@@ -51,7 +52,7 @@ export async function verifyConverged(
  * @throws {CommandFailed} (3) if a restarted member is no longer healthy.
  */
 export async function verifyRestarted(
-  { say, hints }: Pick<Runner, 'hints' | 'say'>,
+  { runner: { say, hints }, records }: Pick<AdmittedCluster, 'records' | 'runner'>,
   deployment: Deployment,
   { plan, last }: { readonly plan: Plan; readonly last: ObservedRun },
 ): Promise<Observation> {
@@ -61,12 +62,12 @@ export async function verifyRestarted(
   const unhealthy = seen.service.members.flatMap((one) =>
     nodes.includes(one.node) && listProblems(one).length > 0 ? one.node : [],
   );
-  if (unhealthy.length > 0) {
-    const because = `The run has finished, but ${unhealthy.join(', ')} is no longer healthy.`;
-    throw CommandFailed.of('not-converged', 3, because, hints.other('status'));
-  }
-  say(`done: ${plan.inPlace?.reboot === true ? 'rebooted' : 'restarted'} and healthy: ${nodes.join(', ')}.`);
-  return seen;
+  const done = plan.inPlace?.reboot === true ? 'rebooted' : 'restarted';
+  if (unhealthy.length === 0) say(`done: ${done} and healthy: ${nodes.join(', ')}.`);
+  await recordReportedRestart(records, runToResume(last).run);
+  if (unhealthy.length === 0) return seen;
+  const because = `The run has finished, but ${unhealthy.join(', ')} is no longer healthy.`;
+  throw CommandFailed.of('not-converged', 3, because, hints.other('status'));
 }
 
 /** Converts a refusal (exit code 4) by the final check into exit code 3, because 4 would claim that nothing was changed. */

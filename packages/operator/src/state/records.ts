@@ -27,6 +27,7 @@ export const clusterRecords: readonly ClusterRecord[] = [
   { name: 'journal/', ...deleted },
   { name: 'pins/', ...deleted },
   { name: 'current.json', ...deleted },
+  { name: 'reported-restart', ...deleted },
   { name: 'terraform.json', ...deleted },
   { name: 'secrets.json', ...deleted },
   { name: cleanupName, ...deleted },

@@ -23,14 +23,14 @@ export const restartInvariants: readonly DataInvariant[] = [
         file: hazards,
         find: '...unmounted,',
         put: '',
-        test: [commandTest, 'refuses only a reboot'],
+        test: [commandTest, 'refuses a reboot, and no plain restart'],
       },
       {
         rule: 'a node that formats a disk at boot is not rebooted',
         file: hazards,
         find: '...formats,',
         put: '',
-        test: [commandTest, 'refuses only a reboot'],
+        test: [commandTest, 'refuses a reboot, and no plain restart'],
       },
       {
         rule: 'a node with an unchecked quorum is not rebooted',
@@ -42,7 +42,7 @@ export const restartInvariants: readonly DataInvariant[] = [
       {
         rule: 'a script on instance store needs consent',
         file: hazards,
-        find: 'storage !== instanceStore',
+        find: 'storage === undefined && ephemeral.length === 0',
         put: 'true',
         test: [commandTest, 'a script on instance store'],
       },
@@ -74,7 +74,7 @@ export const restartInvariants: readonly DataInvariant[] = [
         file: restart,
         find: 'blockers.length > 0',
         put: 'false',
-        test: [commandTest, 'refuses only a reboot'],
+        test: [commandTest, 'refuses a reboot, and no plain restart'],
       },
       {
         rule: 'a run inspects each node again',
@@ -103,6 +103,20 @@ export const restartInvariants: readonly DataInvariant[] = [
         find: 'requireUpgradable(account, cluster);',
         put: '',
         test: [commandTest, 'a recorded blocker of upgrades'],
+      },
+      {
+        rule: 'a rollback obeys the recorded blockers',
+        file: `${adopted}/managed-adopted.ts`,
+        find: 'requireUpgradable(account, cluster);',
+        put: '',
+        test: [commandTest, 'a recorded blocker of upgrades'],
+      },
+      {
+        rule: 'a restart whose command died after its last node is not begun again',
+        file: 'packages/operator/src/rollout/restart.ts',
+        find: 'unreported !== null && isSame',
+        put: 'false',
+        test: ['packages/operator/src/commands/restart/created.test.ts', 'dies after its last node'],
       },
       {
         rule: 'a restart does not start a member that must not start',

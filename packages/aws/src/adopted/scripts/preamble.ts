@@ -109,6 +109,11 @@ volumes_below() {
     done
   done | sort -u
 }
+# https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/ssd-instance-store.html
+storage_of() { # device
+  lsblk -nrso TYPE,MODEL "$1" 2>/dev/null |
+    awk '/Instance.*Storage/ { local = 1 } /^raid/ { raid = 1 } END { print local ? "instance-store" : raid ? "raid" : "plain" }'
+}
 data_on() {
   [ "$(mounted_at)" != / ] || { printf root; return; }
   source=$(findmnt -nro SOURCE -T "$(there)" | tail -n 1)

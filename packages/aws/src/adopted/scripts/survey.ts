@@ -85,11 +85,7 @@ updated_files() {
     case $one in /dev/* | /proc/* | /run/* | */hsperfdata_*/* | */log/* | */logs/* | *.pid) ;; /*) printf '%s\\n' "$one" ;; esac
   done
 }
-storage=$(
-  # https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/ssd-instance-store.html
-  lsblk -nrso TYPE,MODEL "$source" 2>/dev/null |
-    awk '/Instance.*Storage/ { local = 1 } /^raid/ { raid = 1 } END { print local ? "instance-store" : raid ? "raid" : "plain" }'
-)
+storage=$(storage_of "$source")
 # Prints the server's pid and the unit's 20 oldest, of possibly thousands: a supervisor may own the API port and configuration.
 processes() { { echo "$pid"; [ -z "$unit" ] || unit_processes | head -n 20; } | sort -u; }
 listens=$(

@@ -17,11 +17,27 @@ list_mounts() {
 # systemctl quotes a name that has an escaped character.
 list_dependencies() { for one in "$@"; do property "$one"; done | tr '\\n' ' ' | sed 's/"//g; s/\\\\\\\\/\\\\/g'; }
 is_enabled() { [ "$(systemctl is-enabled "$1" 2>/dev/null)" = enabled ]; }
-names_device() { # the source in /etc/fstab, the mount point
-  case $1 in UUID=*) ;; *) return 0 ;; esac
-  mountpoint -q "$2" || return 0
-  uuid=$(blkid -p -s UUID -o value "$(findmnt -nro SOURCE -T "$2" | tail -n 1 | sed 's/\\[.*//')" 2>/dev/null)
-  [ -z "$uuid" ] || [ "$(printf '%s' "\${1#UUID=}" | tr -d '"')" = "$uuid" ]
+device_at() { findmnt -nro SOURCE -T "$1" | tail -n 1 | sed 's/\\[.*//'; }
+names_device() ( # the source in /etc/fstab, the mount point
+  source=$(printf '%s' "$1" | tr -d '"')
+  mountpoint -q "$2" || exit 0
+  case $source in
+    UUID=* | LABEL=*)
+      # A device that cannot be read proves nothing.
+      blkid -p "$(device_at "$2")" >/dev/null 2>&1 || exit 0
+      [ "$(blkid -p -s "\${source%%=*}" -o value "$(device_at "$2")")" = "\${source#*=}" ]
+      ;;
+    /dev/*) [ ! -b "$(device_at "$2")" ] || [ "$(number_of "$source")" = "$(number_of "$(device_at "$2")")" ] ;;
+    /[!/]*)
+      # The source of a bind mount must return too.
+      outer=$(findmnt -nro TARGET -T "$source" | tail -n 1)
+      [ -n "$outer" ] && { [ "$outer" = "$2" ] || is_mounted_at_boot "$outer"; }
+      ;;
+  esac
+)
+# The kernel numbers NVMe disks and RAID arrays in the order in which they respond.
+has_unstable_name() { # mount point
+  awk -v at="$1" '$2 == at && $1 ~ /^.dev.(nvme|md)[0-9]/ { found = 1 } END { exit !found }' /etc/fstab 2>/dev/null
 }
 is_mounted_at_boot() { # mount point
   [ "$1" != / ] || return 0
@@ -55,7 +71,7 @@ configurations="$cloud/instance/cloud-config.txt /etc/cloud/cloud.cfg /etc/cloud
 list_own_units() {
   for link in /etc/systemd/system/*.wants/*.service; do
     file=$(readlink -f "$link")
-    case $file in /etc/*) grep -qE '^(Condition|ExecCondition)' "$file" 2>/dev/null || printf '%s\\n' "$file" ;; esac
+    case $file in /etc/*) grep -qE '^(ConditionFirstBoot=|ConditionPath[A-Za-z]*=!|ExecCondition=)' "$file" 2>/dev/null || printf '%s\\n' "$file" ;; esac
   done
 }
 list_scripts() {
@@ -97,6 +113,10 @@ mounts=$(list_mounts | awk NF | sort -u)
 printf '%s\\n' "$mounts" | while IFS= read -r one; do is_mounted_at_boot "$one" || printf '%s\\n' "$one"; done | lines
 printf ',"unordered":'
 printf '%s\\n' "$mounts" | while IFS= read -r one; do ! may_mount_late "$one" || printf '%s\\n' "$one"; done | lines
+printf ',"misnamed":'
+printf '%s\\n' "$mounts" | while IFS= read -r one; do ! has_unstable_name "$one" || printf '%s\\n' "$one"; done | lines
+printf ',"ephemeral":'
+printf '%s\\n' "$mounts" | while IFS= read -r one; do [ "$(storage_of "$(device_at "$one")")" != instance-store ] || printf '%s\\n' "$one"; done | lines
 printf ',"bootFiles":['
 list_boot_files | sort -u | head -n 100 | while IFS= read -r one; do
   printf '{"path":"%s","text":"%s"}\\n' "$(text "$one")" "$(read_commands "$one" | base64 | tr -d '\\n')"

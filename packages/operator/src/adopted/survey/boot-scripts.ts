@@ -1,8 +1,8 @@
-import { blockOf, type DataPlace, diskHarms, findHarm, readCommands } from './script-harms.js';
+import { blockOf, type DataPlace, diskCheck, diskHarms, findHarm, readCommands } from './script-harms.js';
 
 /**
- * Finds the commands in a file that destroy data at every boot, each as a clause that quotes it. Any condition counts as a guard, because a
- * marker file survives a reboot. Of a cloud-config, only `bootcmd` runs at every boot. Pure.
+ * Finds the commands in a file that destroy data at every boot, each as a clause that quotes it. A marker file counts as a guard, because
+ * it survives a reboot. Of a cloud-config, only `bootcmd` runs at every boot. Pure.
  */
 export function findBootHarms(
   { path, text }: { readonly path: string; readonly text: string },
@@ -13,12 +13,15 @@ export function findBootHarms(
     const harm = /\bcloud-init-per\s+(once|instance)\b/.test(line.text)
       ? null
       : findHarm(line, place, diskHarms);
-    if (harm === null || harm.kind === 'declines' || harm.checks.some(isCondition)) return [];
+    if (harm === null || harm.kind === 'declines' || harm.checks.some(isGuard)) return [];
     return `${harm.says}: ${harm.quoted}`;
   });
 }
 
-/** A command before `&&`, such as `mkdir`, is no condition unless it tests something. */
-function isCondition(check: string): boolean {
-  return !check.includes('&&') || /\|\||\[|!|\b(if|test|grep)\b/.test(check);
+/** Matches the test of a file that a reboot keeps. `-e` with a variable may test a device. */
+const markerCheck =
+  /(\[|\btest)\s+(!\s+)?(-[defs]\s+["']?\/(?!(dev|proc|run|sys|tmp|var\/run)\/)|-[dfs]\s+["']?\$)/;
+
+function isGuard(check: string): boolean {
+  return diskCheck.test(check) || markerCheck.test(check);
 }

@@ -20,12 +20,16 @@ export interface KnownServices {
 export function toRestartNode(
   cluster: Pick<AdoptedCluster, 'unit'>,
   node: MemberNode,
-  { adoption: { leaveCommand, server } }: AdoptableService,
+  { adoption: { leaveCommand, server, companions: patterns = [] } }: AdoptableService,
 ): RestartNode & Pick<MemberNode, 'storage'> {
-  return { ...node, unit: node.unit ?? cluster.unit, mountedAt: node.mount.at, leaveCommand, server };
+  // The working directory of a companion without a database, such as Sentinel, may be empty.
+  const hasDatabase = patterns.some(({ openFile }) => openFile !== '.');
+  const companions = (node.companions ?? []).map((one) => (hasDatabase ? one : { unit: one.unit }));
+  const unit = node.unit ?? cluster.unit;
+  return { ...node, unit, companions, mountedAt: node.mount.at, leaveCommand, server };
 }
 
-/** Inspects a node for what makes a restart unsafe. Safety rule: a node that cannot be inspected is not rebooted. */
+/** Inspects a node for what makes a restart unsafe. Safety rule: a node that cannot be inspected is not rebooted, and runs no script. */
 export async function findRestartHazards(
   openSession: () => Promise<SshSession>,
   node: RestartNode & Pick<MemberNode, 'storage'>,
@@ -36,18 +40,20 @@ export async function findRestartHazards(
     .then((session) => inspectRestart(session, node, patterns))
     .then(
       (facts) => judgeRestart(facts, node, known),
-      (error: unknown) =>
-        limitTo('reboot', [
-          createBlocker('survey-failed', `it cannot be inspected: ${errorMessage(error)}.`),
-        ]),
+      (error: unknown): readonly Finding[] => [
+        {
+          ...createBlocker('survey-failed', `it cannot be inspected: ${errorMessage(error)}.`),
+          strategies: ['reboot', 'run'],
+        },
+      ],
     );
-  return [...found, ...judgeStorage(node)].map((finding) => ({ ...finding, node: node.name }));
+  return found.map((finding) => ({ ...finding, node: node.name }));
 }
 
 /** Finds the blockers of a restart and of a reboot in the facts of a node. Pure. */
 export function judgeRestart(
   facts: RestartFacts,
-  node: Pick<RestartNode, 'data' | 'leaveCommand' | 'mountedAt' | 'unit'>,
+  node: Pick<RestartNode, 'data' | 'leaveCommand' | 'mountedAt' | 'unit'> & Pick<MemberNode, 'storage'>,
   { service, services }: KnownServices,
 ): readonly Finding[] {
   const { unit } = node;
@@ -62,6 +68,11 @@ export function judgeRestart(
     kind: 'warning',
     says: `${unit}.service does not wait for ${at} at boot, which /etc/fstab mounts with nofail.`,
     next: `Add RequiresMountsFor=${at} to the unit.`,
+  }));
+  const misnamed = facts.misnamed.map((at): Finding => ({
+    kind: 'warning',
+    says: `/etc/fstab names the device of ${at} by a number that can change at boot.`,
+    next: 'Name its file system by UUID instead.',
   }));
   const formats = facts.bootFiles.flatMap((file) =>
     findBootHarms(file, node).map((says) => ({
@@ -83,13 +94,21 @@ export function judgeRestart(
   }));
   return [
     ...(facts.leaves ? [refuseLeave(unit, node.leaveCommand ?? [])] : []),
-    ...limitTo('reboot', [...unmounted, ...formats, ...strangers, ...unordered]),
+    ...limitTo('reboot', [...unmounted, ...formats, ...strangers, ...unordered, ...misnamed]),
+    ...judgeStorage(facts, node),
   ];
 }
 
-function judgeStorage({ storage, data }: Pick<MemberNode, 'data' | 'storage'>): readonly Finding[] {
-  if (storage !== instanceStore) return [];
-  const says = `the data in ${data} is on instance store, so no snapshot protects it from a script.`;
+function judgeStorage(
+  { ephemeral }: RestartFacts,
+  { storage, data }: Pick<MemberNode, 'data' | 'storage'>,
+): readonly Finding[] {
+  const [at = data] = ephemeral;
+  if (storage === undefined && ephemeral.length === 0) return [];
+  const says =
+    storage === 'unknown' && ephemeral.length === 0
+      ? `the data in ${at} is on no identifiable EBS volume, so a snapshot may not protect it from a script.`
+      : `the data in ${at} is on instance store, so no snapshot protects it from a script.`;
   const next = `Run the script with --accept-loss ${instanceStore}.`;
   return limitTo('run', [{ ...createBlocker('data-on-instance-store', says, next), loss: instanceStore }]);
 }

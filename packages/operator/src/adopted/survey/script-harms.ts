@@ -18,7 +18,8 @@ export interface Harm extends UserDataHazard {
  * Matches commands that inspect the disk before formatting it. Other checks do not count: a marker file is lost with the old root volume,
  * and a bare `mount` shows nothing because the disk is not mounted yet.
  */
-const diskCheck =
+// oxlint-disable-next-line typescript/no-inferrable-types -- isolatedDeclarations needs the type.
+export const diskCheck: RegExp =
   /\b(blkid|lsblk|findfs|file\s+-\w*s\w*|wipefs\s+(-n|--no-act)|dumpe2fs|tune2fs\s+-l|xfs_info|mount\s+[^\s|;&>])/;
 
 /** Matches any condition. For a service's own destructive commands, every check counts, because it may be meant to spare an existing member. */
@@ -33,6 +34,8 @@ export const diskHarms: readonly Harm[] = [
     says: formats,
     guard: diskCheck,
   },
+  // A variable that names the program hides its options.
+  { pattern: /\w=["']?[\w/]*\b(mkfs|mke2fs)\b/, says: formats, guard: diskCheck },
   // Matches the settings that wipe a disk in Ignition and Butane configurations: https://coreos.github.io/ignition/configuration-v3_4/
   {
     pattern: /\bwipe_?(filesystem|table)["']?\s*[:=]\s*true/i,
@@ -106,22 +109,23 @@ export function findHarm(line: GuardedLine, place: DataPlace, harms: readonly Ha
 
 /** Matches the commands that fail on a disk with a file system unless they are forced, with any input that is piped to them. */
 const declining =
-  /(?:\|\s*(?:sudo\s+)?)?\b(?:mkfs(?:\.|\s+-t\s*)(?:xfs|btrfs)|pvcreate|vgcreate)["',\s][^;&|]*/g;
+  /(?:\|\s*(?:sudo\s+)?)?\b(?:mkfs(?:\.|\s+-t\s*)(?:xfs|btrfs)|pvcreate|vgcreate)["',\s](?:>&|[^;&|])*/g;
 
-/** A pipe may answer a command's question, and a second variable may hold its options. */
+/** Matches a device as the last argument: its path, or a variable whose name says so. */
+const lastDevice =
+  /[\s"',](\/dev\/[\w/.${}-]+|\$\{?\w*(dev|disk|drive|part|vol)\w*\}?)["'\]\s]*(\d?>\s*\S*\s*)*$/i;
+
+/** Safety rule: a command counts as forced unless all its options are visible. Its input may also answer a question. */
 function isForced(command: string): boolean {
-  const hasFlag = /[\s"',](-[a-zA-Z]*[fy][a-zA-Z]*|--force|--yes)\b/.test(
-    command.replace(/-t\s*(xfs|btrfs)/, ''),
-  );
-  const variables = command.match(/[\s"']\$/g) ?? [];
-  const maxVariables = command.includes('/dev/') ? 0 : 1;
-  return hasFlag || command.startsWith('|') || command.includes('<') || variables.length > maxVariables;
+  const rest = command.replace(lastDevice, '').replace(/-t\s*(xfs|btrfs)/, '');
+  const hasFlag = /[\s"',](-[a-zA-Z]*[fy][a-zA-Z]*|--force|--yes)\b/.test(rest);
+  return !lastDevice.test(command) || hasFlag || /[|<$`]/.test(rest);
 }
 
 /** Whether the line runs `rm -r` on the data directory, a parent of it, or its contents. */
 function removes(line: string, { data, mountedAt }: DataPlace): boolean {
   const [, what] = /\brm\s+(-\w*[rR].*)$/.exec(line) ?? [];
-  const paths = what?.match(/\/[^\s"';&|)]*/g) ?? [];
+  const paths = what?.replaceAll(/["']/g, '').match(/(?<=\s)\/[^\s;&|)]*/g) ?? [];
   return paths
     .map((path) => path.replace(/\/?(\*|\{.*)?$/, ''))
     .some((path) => [data, mountedAt].some((own) => within(own, path) || within(path, own)));

@@ -15,6 +15,13 @@ test.each([
   ['mkfs.ext4 /dev/xvdf'],
   ['mkfs -t ext4 "$DEVICE"'],
   ['mkfs -t xfs $OPTIONS "$DEVICE"'],
+  ['mkfs.xfs $ARGS'],
+  ['mkfs.xfs "${args[@]}"'],
+  ['format() { mkfs.xfs "$@"; }'],
+  ['MKFS="mkfs.xfs"', '$MKFS -f /dev/xvdf'],
+  ['mkfs.xfs $(lsblk -dn | tail -1) -f'],
+  ['mkfs.xfs /dev/xvdf -f'],
+  ['mkfs.xfs /dev/xvdf 2>&1 -f'],
   ['mkfs.btrfs --force /dev/xvdf'],
   ['mkfs.xfs /dev/xvdf; mkfs.ext4 /dev/xvdg'],
   ['mkfs.xfs /dev/xvdf && rm -rf /var/lib/etcd'],
@@ -70,7 +77,7 @@ const describeFindings = (...lines: readonly string[]) =>
 
 test.each([
   'mkfs -t xfs "$DEVICE"',
-  'mkfs.xfs /dev/xvdf',
+  'mkfs.xfs /dev/xvdf >/dev/null 2>&1',
   'mkfs.btrfs -L data /dev/xvdf',
   'pvcreate /dev/xvdf',
 ])('%s is not overstated, because it fails on a disk that has a file system', (line) => {
@@ -105,6 +112,7 @@ test.each([
   ['packages: ["fdisk", "parted"]'],
   ['- [apt-get, install, -y, fdisk, parted]'],
   ['rm -rf /tmp/{a,b}/*'],
+  ['rm -rf "$TMP"/*'],
   ['command -v mkfs.xfs'],
   ['      wipe_filesystem: false'],
   ['# mkfs.ext4 /dev/xvdf'],

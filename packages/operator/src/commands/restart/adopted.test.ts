@@ -10,7 +10,15 @@ const scriptKey = 'moult/_adopted/kv/restart-script';
 /** A simulated cluster whose nodes report `facts`, which a test may change. */
 async function createCluster() {
   const operator = await AdoptedOperator.create();
-  const facts = { leaves: false, servers: ['etcd'], unmounted: [], unordered: [], bootFiles: [] };
+  const facts = {
+    leaves: false,
+    servers: ['etcd'],
+    unmounted: [],
+    unordered: [],
+    misnamed: [],
+    ephemeral: [],
+    bootFiles: [],
+  };
   const exec = () => Promise.resolve({ ended: { kind: 'exited', code: 0 }, stdout: JSON.stringify(facts) });
   const { session } = operator.world;
   Object.assign(session.opened, { sessions: { open: () => Promise.resolve({ target: {}, exec }) } });
@@ -30,7 +38,7 @@ test.each([
     '--accept-loss /etc/rc.local',
   ],
   ['survey-failed', { leaves: 'unknown' }, 'cannot be inspected'],
-])('%s refuses only a reboot', async (reason, found, remedy) => {
+])('%s refuses a reboot, and no plain restart', async (reason, found, remedy) => {
   const { operator, facts, count } = await createCluster();
   Object.assign(facts, found);
   const refused = await operator.run('restart', { reboot: true });
@@ -113,7 +121,8 @@ test('a recorded blocker of upgrades refuses them, and no restart', async () => 
   Object.assign(cluster, {
     blockers: [{ reason: 'data-on-root', strategies: ['upgrade'], says: 'on root.' }],
   });
-  expect(await operator.run('upgrade')).toMatchObject({ exitCode: 4, reasons: ['data-on-root'] });
+  for (const line of ['upgrade', 'rollback'])
+    expect(await operator.run(line)).toMatchObject({ exitCode: 4, reasons: ['data-on-root'] });
   expect(await operator.run('restart')).toMatchObject(done);
 });
 

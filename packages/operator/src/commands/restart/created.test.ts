@@ -1,5 +1,8 @@
+// @module-tag programs
 import { breakNode } from '@moult/rolling-upgrade/simulator';
-import { expect, test } from 'vitest';
+import { CommandFailed } from '@moult/service';
+import { expect, test, vi } from 'vitest';
+import * as verification from '../../rollout/verify-converged.js';
 import { SimulatedOperator } from '../../testing/simulated-operator.js';
 import { createUpgradedCluster, readVersions, runUntil } from '../../testing/unfinished-operations.js';
 import { createClusterCommands } from '../cluster.js';
@@ -39,6 +42,18 @@ test('an interrupted reboot is resumed only by the same command, and repeats not
     expect(await operator.run(other), other).toMatchObject({ exitCode: 4, reasons: ['under-way'] });
   expect(await operator.run('restart --reboot')).toMatchObject(done);
   expect(count(operator, 'reboots')).toEqual([1, 1, 1]);
+});
+
+test('if a command dies after its last node, the same command only finishes it, once', async () => {
+  const operator = new SimulatedOperator();
+  vi.spyOn(verification, 'verifyRestarted').mockRejectedValueOnce(
+    CommandFailed.of('interrupted', 130, 'Killed.'),
+  );
+  expect(await operator.run('restart --reboot')).toMatchObject({ exitCode: 130 });
+  expect((await operator.run('restart --reboot')).said).toContain('done: rebooted and healthy');
+  expect(count(operator, 'reboots')).toEqual([1, 1, 1]);
+  expect(await operator.run('restart --reboot')).toMatchObject(done);
+  expect(count(operator, 'reboots')).toEqual([2, 2, 2]);
 });
 
 test('a restart waits for approval after its canary', async () => {

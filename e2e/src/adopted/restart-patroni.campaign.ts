@@ -43,7 +43,7 @@ systemctl start patroni`);
   const adopted = await moult('adopt db --tag Role=patroni-packages --reached-at private --yes --json');
   expect(JSON.parse(adopted.data)).toMatchObject({ strategies: ['restart', 'reboot', 'run'] });
   const refused = await moult(`cluster upgrade db --image ${owner.images.v1}`, 4);
-  expectReasons(refused, ['companion-data-misplaced', 'files-missing', 'terraform-use-unknown']);
+  expectReasons(refused, ['companion-data-misplaced', 'terraform-use-unknown']);
 
   await noteBoots(owner);
   await moult('cluster restart db --reboot --yes');

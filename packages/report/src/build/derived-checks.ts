@@ -84,7 +84,8 @@ function versions(
   const rows = all.filter(({ node }) => strategy !== 'restart' || moves.some((move) => move.node === node));
   const told = rows.filter(({ version }) => version.after !== null);
   if (told.length === 0) return [];
-  const name = `every ${rows.length < all.length ? 'restarted ' : ''}member reports ${service.name} ${serviceVersion}`;
+  const claim = rows.length < all.length ? 'every restarted member reports' : 'every member reports';
+  const name = `${claim} ${service.name} ${serviceVersion}`;
   const other = rows.filter(({ version }) => version.after !== null && version.after !== serviceVersion);
   if (other.length > 0) {
     const evidence = other.map(({ node, version }) => `${node} reports ${version.after ?? '?'}`).join('; ');

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { poll } from '@moult/aws/internal';
 import { imageStore, Laboratory } from '@moult/laboratory';
 import { type ClusterConnection, requireCapability } from '@moult/service';
 import { expect, test } from 'vitest';
@@ -54,8 +55,14 @@ async function measureTimeOut(
     const said = await quorumProbe(node, reach).look(AbortSignal.timeout(1_000));
     return said.kind === 'ok' && said.result.role === 'voter' ? (said.result.leader ?? null) : null;
   };
-  const leaders = await Promise.all(reach.nodes.map(readLeader));
-  const follower = reach.nodes.findLast((node, at) => ![node, null].includes(leaders[at] ?? null)) ?? '';
+  const follower = await poll<string>(
+    async () => {
+      const leaders = await Promise.all(reach.nodes.map(readLeader));
+      const value = reach.nodes.findLast((node, at) => ![node, null].includes(leaders[at] ?? null));
+      return value === undefined ? { kind: 'not-yet', because: leaders.join() } : { kind: 'done', value };
+    },
+    { what: 'a follower', everyMs: 500, deadlineMs: 60_000 },
+  );
   const [answered, from, stopping] = [[] as number[], Date.now(), new AbortController()];
   const querying = (async () => {
     while (!stopping.signal.aborted) {

@@ -138,9 +138,9 @@ function addSteps(managed: ManagedCluster, command: OperationCommand, parts: Ado
     check: async () => adoptedTarget(await connect(), await wanted()),
     prepare: (checked) => prepare(parts, checked),
     previous: async () => {
+      const target = await loadRollbackTarget(account, cluster.name, last.progress);
       // A cluster that was adopted again may have gained data on the root volumes that a rollback discards.
       requireUpgradable(account, cluster);
-      const target = await loadRollbackTarget(account, cluster.name, last.progress);
       return { ...admitted, check: async (request) => checkRollback(await connect(), target, request) };
     },
     rollBack: async () => rollBackCluster(await parts.reread()),

@@ -59,7 +59,7 @@ export async function restartCluster(
   await sayPlan(runner, target, planned);
   if (!(await asked.confirm(`${asked.options.reboot === true ? 'Reboot' : 'Restart'} ${nodes.join(', ')}?`)))
     throw createDecline();
-  return startRun(cluster, { target, planned, last, recheck: site.beforeRun });
+  return startRun(cluster, { target, planned, last, isShown: true, recheck: site.beforeRun });
 }
 
 function isSameRestart(plan: Plan | null, { nodes, options, serviceVersion }: Restart): boolean {

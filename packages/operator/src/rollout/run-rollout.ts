@@ -40,6 +40,8 @@ interface NewRollout {
   readonly last: ObservedRun;
   /** The confirmation prompt for a plan that discards writes. If omitted, such a plan is refused. */
   readonly confirm?: Confirm | undefined;
+  /** Set if the command has just printed the plan. */
+  readonly isShown?: true;
   /** Called under the lease, before the run begins. If it rejects, so does the command. */
   readonly recheck?: (() => Promise<void>) | undefined;
 }
@@ -53,14 +55,16 @@ const purposeByCommand: Partial<Record<OperationCommand, RunPurpose>> = {
 /** Begins a run and takes it to its end. */
 export async function startRun(
   cluster: AdmittedCluster,
-  { target, planned, last, confirm, recheck }: NewRollout,
+  { target, planned, last, confirm, isShown, recheck }: NewRollout,
 ): Promise<void> {
   const { runner, records } = cluster;
   const { plan, seen } = planned;
   await confirmWriteLoss(plan, confirm);
-  const names = await readPlanNames(target.deployment, plan, seen);
-  sayDetails(runner, runPlanLines(plan, seen, names), shortPlanLines(plan, seen, names));
-  if (plan.checks !== undefined) sayWindowWait(runner, plan.settings.canaryBakeMs);
+  if (isShown !== true) {
+    const names = await readPlanNames(target.deployment, plan, seen);
+    sayDetails(runner, runPlanLines(plan, seen, names), shortPlanLines(plan, seen, names));
+    if (plan.checks !== undefined) sayWindowWait(runner, plan.settings.canaryBakeMs);
+  }
   const begun = { intent: plan.intent, release: plan.release, ...(await target.origin?.(plan, last)) };
   const purpose =
     purposeByCommand[cluster.scope.request.command] ??

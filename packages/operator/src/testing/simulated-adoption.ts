@@ -12,8 +12,13 @@ const image = {
   VirtualizationType: 'hvm',
 };
 
+/** A simulated adoption. A test may change `bootFacts`, which every node reports before a restart. */
+export interface SimulatedAdoption extends FinalizableCluster {
+  readonly bootFacts: Record<string, unknown>;
+}
+
 /** A simulated adopted cluster on which whole commands run. Its account has the image `ami-2`, which passes both trial boots. */
-export async function simulateAdoption(): Promise<FinalizableCluster> {
+export async function simulateAdoption(): Promise<SimulatedAdoption> {
   const world = await finalizableCluster({
     DescribeImagesCommand: { Images: [image] },
     CreateReplaceRootVolumeTaskCommand: named('DryRunOperation', 'Request would have succeeded.'),
@@ -35,8 +40,16 @@ export async function simulateAdoption(): Promise<FinalizableCluster> {
   const login = { user: 'admin', keyPair: 'operator', reachedAt: 'private' };
   const cluster = { ...session.cluster, nodes, unit: 'etcd', login };
   const account = { ...session.account, services };
-  const opened = { ...session.opened, service };
-  return { ...world, session: { account, cluster, opened } } as unknown as FinalizableCluster;
+  const mounts = { unmounted: [], unordered: [], misnamed: [], ephemeral: [] };
+  const bootFacts = { ...mounts, leaves: false, servers: ['etcd'], bootFiles: [] };
+  const exec = (): Promise<object> =>
+    Promise.resolve({ ended: { kind: 'exited', code: 0 }, stdout: JSON.stringify(bootFacts) });
+  const opened = {
+    ...session.opened,
+    service,
+    sessions: { open: () => Promise.resolve({ target: {}, exec }) },
+  };
+  return { ...world, bootFacts, session: { account, cluster, opened } } as unknown as SimulatedAdoption;
 }
 
 /** The simulator cannot launch an instance outside the cluster, so a trial instance is only a shell. */

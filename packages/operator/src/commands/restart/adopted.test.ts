@@ -10,18 +10,7 @@ const scriptKey = 'moult/_adopted/kv/restart-script';
 /** A simulated cluster whose nodes report `facts`, which a test may change. */
 async function createCluster() {
   const operator = await AdoptedOperator.create();
-  const facts = {
-    leaves: false,
-    servers: ['etcd'],
-    unmounted: [],
-    unordered: [],
-    misnamed: [],
-    ephemeral: [],
-    bootFiles: [],
-  };
-  const exec = () => Promise.resolve({ ended: { kind: 'exited', code: 0 }, stdout: JSON.stringify(facts) });
-  const { session } = operator.world;
-  Object.assign(session.opened, { sessions: { open: () => Promise.resolve({ target: {}, exec }) } });
+  const { session, bootFacts: facts } = operator.world;
   const { restarts } = operator.scenario.world;
   const count = (what: 'reboots' | 'scripts' | 'starts') =>
     session.cluster.nodes.map(({ instance }) => restarts.historyOf(instance)[what]);
@@ -50,7 +39,7 @@ test.each([
 
 test('a unit that leaves its cluster refuses every restart', async () => {
   const { operator, facts } = await createCluster();
-  facts.leaves = true;
+  facts['leaves'] = true;
   expect((await operator.run('restart')).reasons).toContain('unit-leaves-cluster');
 });
 
@@ -118,6 +107,7 @@ test('an upgrade can be rolled back after restarts, but not after a script', asy
 
 test('a recorded blocker of upgrades refuses them, and no restart', async () => {
   const { operator, cluster } = await createCluster();
+  expect(await operator.run('upgrade')).toMatchObject(done);
   Object.assign(cluster, {
     blockers: [{ reason: 'data-on-root', strategies: ['upgrade'], says: 'on root.' }],
   });

@@ -18,7 +18,7 @@ import * as reports from '../../rollout/report/write-report.js';
 import { journalOf } from '../../state/current-run.js';
 import type { AdoptedScenario } from '../adopted-scenario.js';
 import { maxCalls, simulatedSettings } from '../simulated-account.js';
-import { simulateAdoption } from '../simulated-adoption.js';
+import { simulateAdoption, type SimulatedAdoption } from '../simulated-adoption.js';
 import { callAdopted } from '../simulated-callers.js';
 import { type CommandEnd, formatStep } from '../simulated-operator.js';
 import { createTestFrontend } from '../test-frontend.js';
@@ -43,11 +43,11 @@ export class AdoptedOperator {
   /** Called when a run has passed a step. */
   onStep: (step: string) => void = () => undefined;
   settings: typeof simulatedSettings = simulatedSettings;
-  readonly world: AdoptedScenario;
+  readonly world: SimulatedAdoption;
   #interrupt = new AbortController();
   #holders = 0;
 
-  private constructor(world: AdoptedScenario) {
+  private constructor(world: SimulatedAdoption) {
     this.world = world;
     this.scenario = world.scenario;
     this.account = { hands: world.scenario.hands(), store: world.store };

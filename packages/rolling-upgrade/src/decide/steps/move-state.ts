@@ -25,7 +25,7 @@ import {
 import type { Gate, NodeSite, Step } from '../site.js';
 
 /** The gates that must all hold in a single observation before a node is taken out of the quorum. */
-export const beforeTakeDown: readonly Gate<NodeSite>[] = [
+const beforeTakeDown: readonly Gate<NodeSite>[] = [
   quorumWithoutNode,
   othersWhole,
   notLeader,

@@ -58,7 +58,7 @@ function versions({ nodes }: RunReport, when: 'before' | 'after'): string {
 }
 
 function sources({ image: { from, to } }: Changed): Markup {
-  const rows = [from, to].flatMap((image) =>
+  const rows = (from?.id === to.id ? [to] : [from, to]).flatMap((image) =>
     (image?.sources ?? []).map(({ name, version, sha256, from: origin }) => [
       name,
       version,

@@ -15,6 +15,9 @@ const stages: readonly (readonly [phases: readonly [Phase, ...Phase[]], label: s
   [['prepare', 'retire', 'cluster'], 'other steps'],
 ];
 
+/** A restart moves nothing. */
+const restarting = 'stop, and any snapshot and script';
+
 const writes: readonly Item[] = [
   ['rate acknowledged', 'acknowledged'],
   ['rate unknown', 'outcome unknown'],
@@ -23,11 +26,14 @@ const writes: readonly Item[] = [
 ];
 
 /** The colours of the timeline: one row for the nodes' lanes and one for the writes. */
-export function legend({ timeline, quorum, traffic }: RunReport): Markup {
+export function legend({ timeline, quorum, traffic, plan }: RunReport): Markup {
   const used = new Set(timeline.lanes.flatMap(({ spans }) => spans.map(({ phase }) => phase)));
   const lanes = stages
     .filter(([phases]) => phases.some((phase) => used.has(phase)))
-    .map(([[phase], label]): Item => [`span ${phase}`, label]);
+    .map(([[phase], label]): Item => [
+      `span ${phase}`,
+      plan.strategy === 'restart' && phase === 'fence' ? restarting : label,
+    ]);
   if (quorum !== null) lanes.push(['out', memberWords({ quorum }).out]);
   return html`${row('Nodes', lanes)}${row('Writes', traffic === null ? [] : writes)}`;
 }

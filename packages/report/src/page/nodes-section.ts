@@ -21,12 +21,13 @@ export function nodesSection({ nodes, plan, quorum }: RunReport): Section {
       moved(node.version),
     ]),
   });
+  const isRestart = plan.strategy === 'restart';
   const cost = table({
-    caption: 'The replacement of each node',
+    caption: isRestart ? 'The restart of each node' : 'The replacement of each node',
     head: [
       'Node',
       'Role before',
-      'Replaced in',
+      isRestart ? 'Restarted in' : 'Replaced in',
       ...(hasLeader ? ['Not a voter for', 'New terms', 'Leader changes'] : ['Unreachable for']),
     ],
     rows: nodes.map((node) => [

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { poll } from '@moult/aws/internal';
 import { imageStore, Laboratory } from '@moult/laboratory';
 import { type ClusterConnection, requireCapability } from '@moult/service';
-import { expect, test } from 'vitest';
+import { test } from 'vitest';
 import { loadService } from '../own-cluster/load-service.js';
 import { createSmallCluster } from '../own-cluster/small-cluster.js';
 import { TeamFolder } from '../own-cluster/team-folder.js';
@@ -18,28 +18,29 @@ const settleMs = 10_000;
 
 const pairCount = 3;
 
-test.each(['etcd', 'postgres'])(
-  '`moult restart` and `systemctl restart` take turns on a follower of %s, idle and under heavy load',
-  async (name) => {
+test.each([
+  ['etcd', 'idle'],
+  ['etcd', 'loaded'],
+  ['postgres', 'idle'],
+  ['postgres', 'loaded'],
+])(
+  '%s, %s: `moult restart` and `systemctl restart` take turns on a follower',
+  async (name, load) => {
     await using team = await TeamFolder.withCheckout();
     await using lab = await Laboratory.open(await loadService(name), 3, [], { imageStore });
     await createSmallCluster(team, lab, await sizeForHeavyLoad(lab));
     await using opened = await lab.openForObservation();
-    const measurePairs = async (work: string): Promise<readonly Pair[]> => {
-      const measure = (restart: (node: string) => Promise<unknown>) =>
-        measureTimeOut(lab, opened.reach, restart);
-      const pairs: Pair[] = [];
-      while (pairs.length < pairCount) {
-        const ms = await measure((node) => team.moult(`restart dev ${node} --yes`));
-        const baselineMs = await measure((node) => lab.root(node, `systemctl restart ${name}`));
-        pairs.push({ work, ms, baselineMs });
-      }
-      return pairs;
-    };
-    const idle = await measurePairs(`${name}, idle`);
-    await using _load = await startHeavyLoad(lab);
-    const pairs = [...idle, ...(await measurePairs(`${name}, heavy load`))];
-    process.stdout.write(`${JSON.stringify(pairs)}\n${formatPairs(pairs).join('\n')}\n`);
+    await using _load = load === 'loaded' ? await startHeavyLoad(lab) : null;
+    const measure = (restart: (node: string) => Promise<unknown>) =>
+      measureTimeOut(lab, opened.reach, restart);
+    const pairs: Pair[] = [];
+    while (pairs.length < pairCount) {
+      const ms = await measure((node) => team.moult(`restart dev ${node} --yes`));
+      const baselineMs = await measure((node) => lab.root(node, `systemctl restart ${name}`));
+      pairs.push({ work: `${name}, ${load}`, ms, baselineMs });
+      process.stdout.write(`${JSON.stringify(pairs.at(-1))}\n`);
+    }
+    process.stdout.write(`${formatPairs(pairs).join('\n')}\n`);
   },
   1_800_000,
 );
@@ -51,8 +52,9 @@ async function measureTimeOut(
   restart: (node: string) => Promise<unknown>,
 ): Promise<number> {
   const { quorumProbe } = await requireCapability(service, 'workload')();
+  const query = (node: string) => quorumProbe(node, reach).look(AbortSignal.timeout(5_000));
   const readLeader = async (node: string): Promise<string | null> => {
-    const said = await quorumProbe(node, reach).look(AbortSignal.timeout(1_000));
+    const said = await query(node);
     return said.kind === 'ok' && said.result.role === 'voter' ? (said.result.leader ?? null) : null;
   };
   const follower = await poll<string>(
@@ -72,7 +74,13 @@ async function measureTimeOut(
   })();
   try {
     await restart(follower);
-    await expect.poll(() => readLeader(follower), { timeout: 120_000, interval: 500 }).not.toBeNull();
+    await poll(
+      async () =>
+        (await readLeader(follower)) === null
+          ? { kind: 'not-yet', because: JSON.stringify(await query(follower)) }
+          : { kind: 'done', value: undefined },
+      { what: `${follower} to return`, everyMs: 500, deadlineMs: 120_000 },
+    );
     await sleep(settleMs);
   } finally {
     stopping.abort();

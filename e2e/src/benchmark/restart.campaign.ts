@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { poll } from '@moult/aws/internal';
 import { imageStore, Laboratory } from '@moult/laboratory';
-import { type ClusterConnection, requireCapability } from '@moult/service';
+import { type QuorumProbe, requireCapability } from '@moult/service';
 import { test } from 'vitest';
 import { loadService } from '../own-cluster/load-service.js';
 import { createSmallCluster } from '../own-cluster/small-cluster.js';
@@ -30,9 +30,10 @@ test.each([
     await using lab = await Laboratory.open(await loadService(name), 3, [], { imageStore });
     await createSmallCluster(team, lab, await sizeForHeavyLoad(lab));
     await using opened = await lab.openForObservation();
+    const { quorumProbe } = await requireCapability(lab.service, 'workload')();
+    const probes = opened.reach.nodes.map((node) => quorumProbe(node, opened.reach));
     await using _load = load === 'loaded' ? await startHeavyLoad(lab) : null;
-    const measure = (restart: (node: string) => Promise<unknown>) =>
-      measureTimeOut(lab, opened.reach, restart);
+    const measure = (restart: (node: string) => Promise<unknown>) => measureTimeOut(probes, restart);
     const pairs: Pair[] = [];
     while (pairs.length < pairCount) {
       const ms = await measure((node) => team.moult(`restart dev ${node} --yes`));
@@ -47,44 +48,41 @@ test.each([
 
 /** Restarts a follower, and returns the longest time (ms) in which it did not report itself as a voter with a leader. */
 async function measureTimeOut(
-  { service }: Laboratory,
-  reach: ClusterConnection,
+  probes: readonly QuorumProbe[],
   restart: (node: string) => Promise<unknown>,
 ): Promise<number> {
-  const { quorumProbe } = await requireCapability(service, 'workload')();
-  const query = (node: string) => quorumProbe(node, reach).look(AbortSignal.timeout(5_000));
-  const readLeader = async (node: string): Promise<string | null> => {
-    const said = await query(node);
-    return said.kind === 'ok' && said.result.role === 'voter' ? (said.result.leader ?? null) : null;
-  };
-  const follower = await poll<string>(
-    async () => {
-      const leaders = await Promise.all(reach.nodes.map(readLeader));
-      const value = reach.nodes.findLast((node, at) => ![node, null].includes(leaders[at] ?? null));
-      return value === undefined ? { kind: 'not-yet', because: leaders.join() } : { kind: 'done', value };
-    },
-    { what: 'a follower', everyMs: 500, deadlineMs: 60_000 },
-  );
+  const follower = await awaitFollower(probes);
   const [answered, from, stopping] = [[] as number[], Date.now(), new AbortController()];
   const querying = (async () => {
     while (!stopping.signal.aborted) {
-      if ((await readLeader(follower).catch(() => null)) !== null) answered.push(Date.now());
+      if ((await readLeader(follower)) !== null) answered.push(Date.now());
       await sleep(queryEveryMs);
     }
   })();
   try {
-    await restart(follower);
-    await poll(
-      async () =>
-        (await readLeader(follower)) === null
-          ? { kind: 'not-yet', because: JSON.stringify(await query(follower)) }
-          : { kind: 'done', value: undefined },
-      { what: `${follower} to return`, everyMs: 500, deadlineMs: 120_000 },
-    );
+    await restart(follower.node);
+    await awaitFollower([follower]);
     await sleep(settleMs);
   } finally {
     stopping.abort();
     await querying;
   }
   return findLongestPause(answered, from, Date.now()) * 1_000;
+}
+
+async function readLeader(probe: QuorumProbe): Promise<string | null> {
+  const said = await probe.look(AbortSignal.timeout(5_000));
+  return said.kind === 'ok' && said.result.role === 'voter' ? (said.result.leader ?? null) : null;
+}
+
+/** Waits until one of these members follows a leader. */
+function awaitFollower(probes: readonly QuorumProbe[]): Promise<QuorumProbe> {
+  return poll<QuorumProbe>(
+    async () => {
+      const leaders = await Promise.all(probes.map(readLeader));
+      const value = probes.findLast(({ node }, at) => ![node, null].includes(leaders[at] ?? null));
+      return value === undefined ? { kind: 'not-yet', because: leaders.join() } : { kind: 'done', value };
+    },
+    { what: 'a follower', everyMs: 500, deadlineMs: 120_000 },
+  );
 }

@@ -76,7 +76,10 @@ export function guardRestarts(
             return { kind: isUnknown ? 'again' : 'refused', because: findingLines(blockers).join(' ') };
           passed.add(call.token);
           // The inspection has taken seconds, so the engine checks its gates once more.
-          return { kind: 'again', because: 'the node has passed its inspection, so the members are checked once more' };
+          return {
+            kind: 'again',
+            because: 'the node has passed its inspection, so the members are checked once more',
+          };
         }
       } catch (error) {
         return { kind: 'again', because: errorMessage(error) };

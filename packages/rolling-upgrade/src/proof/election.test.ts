@@ -10,19 +10,26 @@ import { wrongAfter } from '../test-support/story.js';
 /** A service that cannot transfer leadership (Consul before 1.15), so stopping its leader causes one election. */
 const rules = simRules({ leadership: 'election' });
 
+const stops = {
+  swap: 'stop-service',
+  replace: 'stop-instance',
+  'replace-root-volume': 'stop-service',
+  restart: 'stop-units',
+};
+
 for (const strategy of strategyNames) {
   test(`a service that cannot transfer leadership is upgraded by ${strategy} with its leader last and one election`, async () => {
-    const scenario = new Scenario({ seed: 6, nodes: 3, strategy, rules });
+    const reboot = strategy === 'restart' && ({ inPlace: { reboot: true } } as const);
+    const scenario = new Scenario({ seed: 6, nodes: 3, strategy, rules, ...reboot });
     const { service, sampler } = scenario.world;
-    const plan = await scenario.mustPlan('upgrade', '2');
+    const plan = await (strategy === 'restart'
+      ? scenario.mustPlan('restart', '1')
+      : scenario.mustPlan('upgrade', '2'));
     const led = service.leader;
     const [termBefore, samplesBefore] = [service.term, sampler.samples];
     const down: { readonly node: string; readonly leader: string | null; readonly term: number }[] = [];
     await scenario.runOnce(plan, scenario.hands(), (event) => {
-      if (
-        event.kind === 'answered' &&
-        event.effect.kind === (strategy === 'replace' ? 'stop-instance' : 'stop-service')
-      )
+      if (event.kind === 'answered' && event.effect.kind === stops[strategy])
         down.push({ node: event.subject, leader: service.leader, term: service.term });
     });
     expect(down).toMatchObject([

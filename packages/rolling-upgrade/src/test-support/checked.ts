@@ -79,7 +79,15 @@ export class CheckedCluster {
     const { world, rules } = this.scenario;
     world.time.pass(2 * (world.profile.staleMs + world.profile.stopMs));
     const observation = await this.scenario.observe();
-    const planned = planUpgrade({ intent, release, observation, rules, checks: this.checks });
+    const only = { nodes: release.nodes.map(({ name }) => name), rebuild: false };
+    const planned = planUpgrade({
+      ...(intent === 'restart' && { only }),
+      intent,
+      release,
+      observation,
+      rules,
+      checks: this.checks,
+    });
     if (planned.kind !== 'planned') throw new Error(`expected a plan: ${JSON.stringify(planned)}`);
     world.journal = new MemoryJournal();
     this.#plan = planned.plan;
@@ -152,13 +160,16 @@ export class CheckedCluster {
   }
 }
 
-/** Plans an upgrade with scripted checks, by default of three nodes by `swap`. */
+/** Plans an upgrade, or a restart, with scripted checks, by default of three nodes by `swap`. */
 export function checkedUpgrade(
   scripts: readonly Script[],
   setup: Partial<Setup> = {},
 ): Promise<CheckedCluster> {
   const scenario = new Scenario({ seed: 7, nodes: 3, ...setup });
-  return new CheckedCluster(scripts, scenario).planFor('upgrade', scenario.release('2'));
+  const cluster = new CheckedCluster(scripts, scenario);
+  return setup.strategy === 'restart'
+    ? cluster.planFor('restart', scenario.release('1'))
+    : cluster.planFor('upgrade', scenario.release('2'));
 }
 
 /** A point with its node, like `before-node kv-1`. */

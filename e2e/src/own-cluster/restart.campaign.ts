@@ -1,5 +1,6 @@
 import { expectReason, imageStore, Laboratory } from '@moult/laboratory';
 import { expect, test } from 'vitest';
+import { DescribedCluster, locateShipped } from '../described/described-cluster.js';
 import { loadService } from './load-service.js';
 import { createSmallCluster, packagedVersions } from './small-cluster.js';
 import { TeamFolder } from './team-folder.js';
@@ -25,7 +26,7 @@ async function readStarts(lab: Laboratory, nodes: readonly string[]) {
 const countChanges = (before: readonly string[], after: readonly string[]) =>
   before.filter((one, at) => one !== after[at]).length;
 
-test.each(Object.entries({ ...packagedVersions, zookeeper: '3.9.6' }))(
+test.each(Object.entries(packagedVersions))(
   '%s is restarted and rebooted under traffic, and a restart repairs a stopped member',
   async (name, version) => {
     await using team = await TeamFolder.installPacked();
@@ -68,3 +69,18 @@ test.each(Object.entries({ ...packagedVersions, zookeeper: '3.9.6' }))(
   },
   2_400_000,
 );
+
+test('a described service is restarted and rebooted', async () => {
+  const [name, version] = ['zookeeper', '3.9.6'];
+  await using team = await TeamFolder.withCheckout();
+  await using cluster = await DescribedCluster.define(team, { name, version, path: locateShipped(name) });
+  await cluster.build();
+  await team.moult('apply dev --yes');
+  const nodes = Object.keys(await cluster.lab.instancesByNode());
+  const created = await readStarts(cluster.lab, nodes);
+  say(await team.moult('restart dev --yes'));
+  const restarted = await readStarts(cluster.lab, nodes);
+  expect([countChanges(created.service, restarted.service), restarted.boot]).toEqual([3, created.boot]);
+  say(await team.moult('restart dev --reboot --yes'));
+  expect(countChanges(restarted.boot, (await readStarts(cluster.lab, nodes)).boot)).toBe(3);
+}, 2_400_000);

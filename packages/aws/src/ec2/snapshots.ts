@@ -35,7 +35,7 @@ interface Taken {
   readonly part: 'data' | 'root';
   readonly tags: Readonly<Record<string, string>>;
   readonly per: SnapshotSettings['per'];
-  /** What the snapshot precedes. Default: the node's replacement. */
+  /** The change that follows the snapshot, for its description. Default: the node's replacement. */
   readonly before?: string;
 }
 

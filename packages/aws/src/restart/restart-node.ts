@@ -4,7 +4,7 @@ import { withNodeVariables } from '../adopted/node-variables.js';
 import type { AdoptedNode } from '../adopted/site.js';
 import type { GuestQuery } from '../guest/query-guest.js';
 
-/** What a restart must know of a node, whether Moult has created or adopted it. */
+/** The units and the data location of a created or adopted node. */
 export interface RestartNode extends Pick<AdoptedNode, 'companions' | 'data' | 'name' | 'user' | 'volume'> {
   /** The member's systemd unit, without `.service`. */
   readonly unit: string;

@@ -4,7 +4,7 @@ import type { AdoptedCluster } from './cluster/record.js';
 import type { Finding } from './survey/finding.js';
 import { ignoreLines, type TerraformInstances } from './survey/terraform-state.js';
 
-/** What the operator has said about Terraform, and a prompt for the rest. */
+/** The Terraform options of `adopt`, and a prompt for when they are missing. */
 export interface TerraformRequest {
   /** Whether Terraform manages the instances; null to prompt. */
   readonly terraform: AdoptedCluster['terraform'] | null;

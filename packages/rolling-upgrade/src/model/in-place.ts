@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** What the strategy `restart` does on a node, besides stopping and starting its member. */
+/** The options of the strategy `restart`, such as a reboot or a script. */
 export interface RestartOptions {
   readonly reboot?: true;
   /** The SHA-256 digest of a script that runs while the member is stopped. */

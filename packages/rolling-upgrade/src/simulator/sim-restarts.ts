@@ -19,7 +19,7 @@ interface World extends Pick<CloudParts, 'profile' | 'time'> {
   takeDown(instance: string, act: () => Outcome): Outcome;
 }
 
-/** What has happened on an instance. */
+/** The counts of an instance's starts, reboots and scripts, and the status of its last script. */
 interface History {
   starts: number;
   reboots: number;

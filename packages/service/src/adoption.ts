@@ -2,6 +2,7 @@ import type { ServiceRules } from '@moult/rolling-upgrade';
 import type { ObservedService } from '@moult/rolling-upgrade/internal';
 import type { ClientSettings, RequestLimits } from './client.js';
 import type { ClusterConnection } from './connection.js';
+import type { MemberReplacement } from './member-replacement.js';
 import type { Reason } from './reason.js';
 
 /** Identifies the server process by its name and an open data file, which distinguishes it from clients and agents. */
@@ -110,6 +111,8 @@ export interface AdoptionSupport {
   /** The words of the command that removes a server from its cluster. A unit whose `ExecStop` contains them is refused. */
   readonly leaveCommand?: readonly string[];
   readonly userDataHazards?: readonly UserDataHazard[];
+  /** Omit if the members cannot be replaced through an Auto Scaling group. */
+  readonly replacement?: MemberReplacement;
   /**
    * Returns the environment variables that point the service's CLI at the tunnels' `urls`. `connect` needs it, along with the capability
    * `client`.

@@ -20,6 +20,7 @@ export type {
   ServerPattern,
   UserDataHazard,
 } from './adoption.js';
+export type { MemberReplacement, PeerRemoval } from './member-replacement.js';
 export type {
   ArchiveSupport,
   BackupStores,

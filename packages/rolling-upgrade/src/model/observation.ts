@@ -253,6 +253,8 @@ export interface MemberAnswer {
   readonly leader?: string | null;
   /** The cluster's members as this one knows them, by node name, one entry per peer (a duplicate shows up twice). */
   readonly voters: readonly string[];
+  /** The peers without a vote, by node name, or else by address. Required for the strategy `group`. */
+  readonly nonVoters?: readonly string[];
   /** The members that this one considers up and in normal service, including itself. Required for a leaderless service. */
   readonly sees?: readonly string[];
   /** The reasons why this member has not caught up yet, such as `kv-2 holds hints for it`. Required for a leaderless service. */

@@ -8,6 +8,9 @@ export interface UnsafeSetting {
   readonly by?: 'image';
   /** If present, the setting blocks a repair (intent `heal`) only if that replaces one of these nodes. An empty list blocks no repair. */
   readonly blocksRepairOf?: readonly string[];
-  /** Present if the setting endangers only a node that is replaced, so that a restart can apply its correction. */
-  readonly endangers?: 'replacement';
+  /**
+   * `replacement`: it endangers only a node that is replaced, so that a restart can apply its correction. `return`: it endangers only a
+   * member that stops and must return, so that it does not block the strategy `group`.
+   */
+  readonly endangers?: 'replacement' | 'return';
 }

@@ -43,8 +43,8 @@ export interface LaunchDirectory {
     readonly arn?: string | undefined;
     readonly name?: string | undefined;
   }): Promise<ProfileRef>;
-  /** A launch template version as RunInstances parameters. */
-  template(reference: TemplateReference): Promise<ParamNode>;
+  /** A launch template version: its number, and its data as RunInstances parameters. */
+  template(reference: TemplateReference): Promise<{ readonly version: string; readonly params: ParamNode }>;
 }
 
 /** A reference to a launch template version. */

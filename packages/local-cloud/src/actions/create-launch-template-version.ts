@@ -54,7 +54,7 @@ interface Source {
 async function withSource(context: Context, source: Source, params: ParamNode): Promise<ParamNode> {
   const { id, name, version } = source;
   if (version === undefined) return params;
-  const below = await context.launches.template({ id, name, version });
+  const { params: below } = await context.launches.template({ id, name, version });
   const given = params['LaunchTemplateData'];
   const merged: ParamNode = Object.assign(emptyNode(), params);
   merged['LaunchTemplateData'] = overlay(below, typeof given === 'object' ? given : emptyNode());

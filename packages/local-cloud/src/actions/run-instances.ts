@@ -76,7 +76,7 @@ async function withTemplate(context: Context, params: ParamNode): Promise<ParamN
     );
   }
   const template = await context.launches.template({ id, name, version: version ?? '$Default' });
-  return overlay(template, rest);
+  return overlay(template.params, rest);
 }
 
 function commit(context: Context, plan: LaunchPlan, tags: (type: string) => Tags): void {

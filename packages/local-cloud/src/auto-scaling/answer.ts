@@ -3,10 +3,14 @@ import { omit } from '../model/omit.js';
 import { unsupported } from '../protocol/error.js';
 import type { ParamNode } from '../protocol/query.js';
 import { xmlText } from '../protocol/xml-text.js';
+import { configurationActions } from './configuration-actions.js';
 import { groupActions } from './group-actions.js';
+import { hookActions } from './hook-actions.js';
 import { instanceActions } from './instance-actions.js';
 
-const actions = new Map(Object.entries({ ...groupActions, ...instanceActions }));
+const actions = new Map(
+  Object.entries({ ...groupActions, ...instanceActions, ...configurationActions, ...hookActions }),
+);
 
 /**
  * Handles an Auto Scaling request and returns the XML response. Nothing is forwarded to moto, because its groups would list instances that

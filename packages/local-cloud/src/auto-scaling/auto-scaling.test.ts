@@ -1,47 +1,5 @@
 import { expect, test } from 'vitest';
-import { baseImageId } from '../base-image.js';
-import type { ParsedXml } from '../context.js';
-import { parseQuery } from '../protocol/query.js';
-import { paperCloud } from '../testing/paper-cloud.js';
-import { answerAutoScaling } from './answer.js';
-
-const named = 'AutoScalingGroupName=kv';
-const template = 'LaunchTemplate.LaunchTemplateName=node&VPCZoneIdentifier=subnet-00000001';
-
-/** Creates a cloud with an Auto Scaling group of two in-service instances. */
-async function cloudWithGroup(query = '', data: ParsedXml = {}) {
-  const launchTemplateData = { imageId: baseImageId, instanceType: 't3.small', ...data };
-  const cloud = await paperCloud(
-    { staleReads: 'off' },
-    {
-      DescribeLaunchTemplates: () => ({
-        launchTemplates: { item: [{ launchTemplateId: 'lt-00000001', launchTemplateName: 'node' }] },
-      }),
-      DescribeLaunchTemplateVersions: () => ({
-        launchTemplateVersionSet: { item: [{ launchTemplateData }] },
-      }),
-    },
-  );
-  const { store } = cloud.context;
-  const scaling = (action: string, params = named) =>
-    answerAutoScaling(cloud.context, parseQuery(`Action=${action}&${params}`), 'request');
-  const live = () => store.instances.all().flatMap(({ id, state }) => (state === 'terminated' ? [] : [id]));
-  /** Advances the clock so that the Auto Scaling group can react, and returns the resulting instances. */
-  const later = async (ms = 3_000) => {
-    await cloud.clock.advance(ms);
-    return live();
-  };
-  await scaling(
-    'CreateAutoScalingGroup',
-    `${named}&${template}&MinSize=0&MaxSize=3&DesiredCapacity=2&${query}`,
-  );
-  const [first = '', second = ''] = await later();
-  return { ...cloud, store, scaling, later, first, second };
-}
-
-type GroupCloud = Awaited<ReturnType<typeof cloudWithGroup>>;
-
-const only = (process: string): string => `${named}&ScalingProcesses.member.1=${process}`;
+import { cloudWithGroup, type GroupCloud, named, only, template } from '../testing/paper-group.js';
 
 const failures: Readonly<Record<string, (cloud: GroupCloud) => Promise<unknown>>> = {
   'is stopped': ({ call, first }) => call('StopInstances', `InstanceId.1=${first}`),
@@ -55,7 +13,7 @@ async function fail(cloud: GroupCloud, how: string): Promise<void> {
   await failures[how]?.(cloud);
 }
 
-test('a group launches machines with its name and its propagated tags, and they can be tagged further', async () => {
+test('a group launches machines with its name, its template and its propagated tags, and they can be tagged further', async () => {
   const tags =
     'Tags.member.1.Key=Role&Tags.member.1.Value=kv&Tags.member.1.PropagateAtLaunch=true&Tags.member.2.Key=Own';
   const { host, store, call, first, second } = await cloudWithGroup(tags);
@@ -64,7 +22,13 @@ test('a group launches machines with its name and its propagated tags, and they 
     'running',
   ]);
   await call('CreateTags', `ResourceId.1=${first}&Tag.1.Key=More`);
-  expect(store.tags.get(first)).toEqual({ 'aws:autoscaling:groupName': 'kv', Role: 'kv', More: '' });
+  expect(store.tags.get(first)).toEqual({
+    'aws:autoscaling:groupName': 'kv',
+    'aws:ec2launchtemplate:id': 'lt-00000001',
+    'aws:ec2launchtemplate:version': '7',
+    Role: 'kv',
+    More: '',
+  });
 });
 
 test("a template with a network interface is launched in the group's subnet", async () => {
@@ -136,12 +100,22 @@ test('a failed launch is listed as an activity and retried', async () => {
   expect(await later(12_000)).toHaveLength(3);
 });
 
+test('activities are listed in pages, newest first', async () => {
+  const { scaling, first, second } = await cloudWithGroup();
+  const newest = await scaling('DescribeScalingActivities', `${named}&MaxRecords=1`);
+  expect([newest.includes(first), newest.includes(second)]).toEqual([false, true]);
+  const token = encodeURIComponent(/<NextToken>(.*)<\/NextToken>/.exec(newest)?.[1] ?? '');
+  const rest = await scaling('DescribeScalingActivities', `${named}&MaxRecords=1&NextToken=${token}`);
+  expect([rest.includes(first), rest.includes(second)]).toEqual([true, false]);
+});
+
 test('a detached instance keeps running, and is managed again once it is attached', async () => {
   const cloud = await cloudWithGroup();
   const { scaling, later, first, second, store } = cloud;
   const one = `${named}&InstanceIds.member.1=${first}`;
   await scaling('DetachInstances', `${one}&ShouldDecrementDesiredCapacity=true`);
-  expect([await later(), store.tags.get(first)]).toEqual([[first, second], {}]);
+  expect(await later()).toEqual([first, second]);
+  expect(store.tags.get(first)).not.toHaveProperty(['aws:autoscaling:groupName']);
   await scaling('AttachInstances', one);
   expect(await later()).toEqual([first, second]);
   await fail(cloud, 'is stopped');

@@ -1,21 +1,30 @@
-import { randomUUID } from 'node:crypto';
 import { z } from 'zod';
 import { templateReference } from '../launch/request.js';
-import { partitionOf } from '../model/partition.js';
+import { page, pageParams } from '../model/page.js';
 import { type ScalingGroup, scalingProcesses } from '../model/scaling-group.js';
 import { ApiError } from '../protocol/error.js';
 import { flag, integer, name, oneOf, text } from '../protocol/params.js';
 import { maintain } from './reconcile.js';
-import { findGroup, invalid, memberList, type ScalingAction, scalingAction } from './request.js';
-import { mergeSettings, sizesFrom } from './settings.js';
+import {
+  createArn,
+  findGroup,
+  invalid,
+  memberList,
+  orAll,
+  type ScalingAction,
+  scalingAction,
+} from './request.js';
+import { mergeSettings, resolveReferences, sizesFrom } from './settings.js';
 import { activityXml, groupXml } from './views.js';
 
 const AutoScalingGroupName = name();
 const size = integer(0, 1000);
+const MaxRecords = integer(1, 100).optional();
 
 const settings = {
   AutoScalingGroupName,
   LaunchTemplate: templateReference.optional(),
+  LaunchConfigurationName: name().optional(),
   VPCZoneIdentifier: text(5000).optional(),
   AvailabilityZones: memberList(name()),
   MinSize: size.optional(),
@@ -23,6 +32,7 @@ const settings = {
   DesiredCapacity: size.optional(),
   HealthCheckType: oneOf('EC2', 'ELB').optional(),
   HealthCheckGracePeriod: integer(0, 2 ** 31 - 1).optional(),
+  TerminationPolicies: memberList(oneOf('Default')),
   // Accepted only because Terraform always sends this parameter.
   NewInstancesProtectedFromScaleIn: z
     .literal('false', 'The local cloud has no scale-in protection.')
@@ -43,25 +53,21 @@ function setTag({ tags }: ScalingGroup, { Key, Value = '', PropagateAtLaunch }: 
 
 const processes = { AutoScalingGroupName, ScalingProcesses: memberList(oneOf(...scalingProcesses)) };
 
-/** Returns the named scaling processes, or all of them if the request names none. */
-function orAll<T>(named: readonly T[], all: readonly T[]): readonly T[] {
-  return named.length === 0 ? all : named;
-}
-
 /** The Auto Scaling actions that apply to a whole group: https://docs.aws.amazon.com/autoscaling/ec2/APIReference/API_Operations.html */
 export const groupActions: Readonly<Record<string, ScalingAction>> = {
   CreateAutoScalingGroup: scalingAction({ ...settings, Tags: memberList(tag) }, async (context, params) => {
-    const { store, region, accountId, clock } = context;
+    const { store, clock } = context;
     const { AutoScalingGroupName: groupName } = params;
-    const scope = `arn:${partitionOf(region).partition}:autoscaling:${region}:${accountId}`;
     const group: ScalingGroup = {
       name: groupName,
-      arn: `${scope}:autoScalingGroup:${randomUUID()}:autoScalingGroupName/${groupName}`,
-      settings: await mergeSettings(context, params),
+      arn: createArn(context, 'autoScalingGroup', groupName),
+      settings: mergeSettings(params, await resolveReferences(context, params)),
       state: 'active',
       createdAt: clock.now(),
       checkedAt: clock.now(),
       launchAfter: 0,
+      zoneLaunchAfter: new Map(),
+      hooks: new Map(),
       tags: new Map(),
       suspended: new Set(),
       instances: new Map(),
@@ -76,7 +82,8 @@ export const groupActions: Readonly<Record<string, ScalingAction>> = {
   }),
   UpdateAutoScalingGroup: scalingAction(settings, async (context, params) => {
     const group = findGroup(context, params.AutoScalingGroupName);
-    group.settings = await mergeSettings(context, params, group.settings);
+    const references = await resolveReferences(context, params);
+    group.settings = mergeSettings(params, references, group.settings);
     return undefined;
   }),
   SetDesiredCapacity: scalingAction({ AutoScalingGroupName, DesiredCapacity: size }, (context, params) => {
@@ -121,12 +128,17 @@ export const groupActions: Readonly<Record<string, ScalingAction>> = {
       return { AutoScalingGroups: { member: groups.map(groupXml) } };
     },
   ),
-  DescribeScalingActivities: scalingAction({ AutoScalingGroupName }, ({ store }, params) => {
-    const { activities = [] } = store.scalingGroups.get(params.AutoScalingGroupName) ?? {};
-    return { Activities: { member: activities.map((one) => activityXml(params.AutoScalingGroupName, one)) } };
-  }),
+  DescribeScalingActivities: scalingAction(
+    { AutoScalingGroupName, MaxRecords, NextToken: pageParams.NextToken },
+    ({ store }, params) => {
+      const { activities = [] } = store.scalingGroups.get(params.AutoScalingGroupName) ?? {};
+      const { members, nextToken } = page(activities, { ...params, MaxResults: params.MaxRecords });
+      const member = members.map((one) => activityXml(params.AutoScalingGroupName, one));
+      return { Activities: { member }, NextToken: nextToken };
+    },
+  ),
   // The list of instance refreshes is always empty, because the local cloud refuses StartInstanceRefresh.
-  DescribeInstanceRefreshes: scalingAction({ AutoScalingGroupName }, (context, params) => {
+  DescribeInstanceRefreshes: scalingAction({ AutoScalingGroupName, MaxRecords }, (context, params) => {
     findGroup(context, params.AutoScalingGroupName);
     return { InstanceRefreshes: {} };
   }),

@@ -2,32 +2,46 @@ import { randomUUID } from 'node:crypto';
 import { runInstances } from '../actions/run-instances.js';
 import type { Context } from '../context.js';
 import { omit } from '../model/omit.js';
-import type { GroupInstance, GroupSettings, ScalingGroup } from '../model/scaling-group.js';
+import type { GroupInstance, LaunchSource, ScalingGroup } from '../model/scaling-group.js';
+import type { Tags } from '../model/store.js';
 import type { ParamNode } from '../protocol/query.js';
+import type { Launch } from './decide.js';
+import { findConfiguration } from './request.js';
 
 const groupTag = 'aws:autoscaling:groupName';
 
-/** Launches an instance from the group's template and returns its id. Throws the errors of `RunInstances`. */
+/** Launches an instance from the group's template or launch configuration, and adds it to the group. Throws the errors of `RunInstances`. */
 export async function launchInstance(
   context: Context,
   group: ScalingGroup,
-  { zone, subnetId }: GroupSettings['locations'][number],
-): Promise<string> {
-  const { id: templateId, version } = group.settings.template;
-  const template = await context.launches.template({ id: templateId, version });
+  { location: { zone, subnetId }, rebalances }: Launch,
+): Promise<GroupInstance> {
+  const { source, params: given, tags } = await resolveSource(context, group.settings.source);
   const subnet = subnetId ?? (await context.networks.defaultSubnet(zone)).placement.subnetId;
   const ClientToken = randomUUID();
-  const params = { ...inSubnet(template, subnet), MinCount: '1', MaxCount: '1', ClientToken };
+  const params = { ...inSubnet(given, subnet), MinCount: '1', MaxCount: '1', ClientToken };
   await runInstances.run(context, { params, accessKeyId: '' });
   const id = context.store.instances.all().find(({ clientToken }) => clientToken === ClientToken)?.id;
   if (id === undefined) throw new Error('RunInstances launched no instance.');
   const propagated = [...group.tags].filter(([, { propagates }]) => propagates);
   const own = Object.fromEntries(propagated.map(([key, { value }]) => [key, value]));
-  context.store.tags.put(id, { ...context.store.tags.get(id), ...own });
-  addInstance(context, group, { id, zone });
+  context.store.tags.put(id, { ...context.store.tags.get(id), ...own, ...tags });
+  const added = addInstance(context, group, { id, zone, source, rebalances, awaitsHooks: true });
   const tagsAtStart = context.store.tags.get(id) ?? {};
   context.store.instances.change(id, (instance) => ({ ...instance, tagsAtStart }));
-  return id;
+  return added;
+}
+
+/** Resolves `$Latest` and `$Default`, and returns the RunInstances parameters and the tags that AWS adds. */
+async function resolveSource(
+  context: Context,
+  source: LaunchSource,
+): Promise<{ source: LaunchSource; params: ParamNode; tags: Tags }> {
+  if (source.kind === 'configuration')
+    return { source, params: findConfiguration(context, source.name).params, tags: {} };
+  const { version, params } = await context.launches.template({ id: source.id, version: source.version });
+  const tags = { 'aws:ec2launchtemplate:id': source.id, 'aws:ec2launchtemplate:version': version };
+  return { source: { ...source, version }, params, tags };
 }
 
 /**
@@ -44,10 +58,18 @@ function inSubnet(template: ParamNode, SubnetId: string): ParamNode {
 export function addInstance(
   { store, clock }: Context,
   group: ScalingGroup,
-  { id, zone }: Pick<GroupInstance, 'id' | 'zone'>,
-): void {
-  group.instances.set(id, { id, zone, lifecycle: 'Pending', health: 'Healthy', inServiceAt: clock.now() });
-  store.tags.put(id, { ...store.tags.get(id), [groupTag]: group.name });
+  given: Pick<GroupInstance, 'id' | 'zone' | 'source' | 'rebalances' | 'awaitsHooks'>,
+): GroupInstance {
+  const instance: GroupInstance = {
+    ...given,
+    lifecycle: 'Pending',
+    since: clock.now(),
+    health: 'Healthy',
+    actions: [],
+  };
+  group.instances.set(instance.id, instance);
+  store.tags.put(instance.id, { ...store.tags.get(instance.id), [groupTag]: group.name });
+  return instance;
 }
 
 /** Takes an instance out of a group, and leaves it running. */

@@ -1,11 +1,13 @@
-import { randomUUID } from 'node:crypto';
 import type { Context } from '../context.js';
 import { errorMessage } from '../error-message.js';
 import { userInitiated } from '../lifecycle/stop.js';
 import { beginTerminate } from '../lifecycle/terminate.js';
-import type { GroupInstance, ScalingActivity, ScalingGroup } from '../model/scaling-group.js';
-import { nextLaunch, nextTermination, type Termination } from './decide.js';
+import type { GroupInstance, ScalingGroup } from '../model/scaling-group.js';
+import { ApiError } from '../protocol/error.js';
+import { type Launch, nextLaunch, nextTermination } from './decide.js';
 import { launchInstance } from './membership.js';
+import { nextStep, type Step } from './next-step.js';
+import { beginTermination, endActivity, enterState, recordActivity } from './transitions.js';
 
 /** The reconciliation interval (ms). AWS takes minutes; this is much shorter so that a test notices a process that was not suspended. */
 const everyMs = 500;
@@ -13,8 +15,12 @@ const everyMs = 500;
 /** The delay after a failed launch (ms), so that a template that cannot boot does not launch two instances per second. */
 const retryMs = 10_000;
 
-/** The number of activities kept, which is one page of `DescribeScalingActivities`. */
-const keptActivities = 100;
+/** The errors of RunInstances that concern one zone, so that a launch in another may succeed. */
+const zoneErrors = new Set([
+  'InsufficientInstanceCapacity',
+  'InsufficientFreeAddressesInSubnet',
+  'Unsupported',
+]);
 
 /** Keeps a group at its desired capacity until it is deleted or the cloud stops. Errors go to the cloud's background failures. */
 export async function maintain(context: Context, group: ScalingGroup): Promise<void> {
@@ -26,47 +32,69 @@ export async function maintain(context: Context, group: ScalingGroup): Promise<v
   }
 }
 
-/** Runs one reconciliation pass of an Auto Scaling group, which terminates at most one instance and launches at most one. */
+/** Runs one reconciliation pass of an Auto Scaling group. It moves each instance on, then scales in and out by at most one instance. */
 async function reconcile(context: Context, group: ScalingGroup): Promise<void> {
-  for (const instance of group.instances.values()) observe(context, group, instance);
+  for (const instance of group.instances.values()) {
+    checkHealth(context, group, instance);
+    const state = context.store.instances.get(instance.id)?.state ?? 'terminated';
+    const step = nextStep(group, instance, { state, now: context.clock.now() });
+    if (step !== undefined) takeStep(context, group, instance, step);
+  }
   group.checkedAt = context.clock.now();
   const termination = nextTermination(group);
-  if (termination !== undefined) terminate(context, group, termination);
+  if (termination !== undefined) beginTermination(context, group, termination);
   if (group.state === 'deleting' && group.instances.size === 0)
     context.store.scalingGroups.delete(group.name);
-  const location = nextLaunch(group, context.clock.now());
-  if (location === undefined) return;
-  const cause = 'the group has fewer instances than its desired capacity';
-  try {
-    const id = await launchInstance(context, group, location);
-    record(context, group, { description: `Launching a new EC2 instance: ${id}`, cause });
-  } catch (error) {
-    group.launchAfter = context.clock.now() + retryMs;
-    record(context, group, {
-      description: 'Launching a new EC2 instance',
-      cause,
-      error: errorMessage(error),
-    });
+  const launch = nextLaunch(group, context.clock.now());
+  if (launch !== undefined) await tryLaunch(context, group, launch);
+}
+
+function takeStep(context: Context, group: ScalingGroup, instance: GroupInstance, step: Step): void {
+  switch (step.kind) {
+    case 'enter':
+      enterState(context, group, instance, step.state);
+      return;
+    case 'reject':
+      group.launchAfter = context.clock.now() + retryMs;
+      instance.health = 'Unhealthy';
+      endActivity(context, instance, { status: 'Cancelled', message: step.reason });
+      beginTermination(context, group, { instance, cause: 'the instance failed to enter service' });
+      return;
+    case 'shut-down':
+      instance.awaitsHooks = false;
+      // As on AWS, EC2's termination protection does not prevent this.
+      beginTerminate(context, instance.id, userInitiated);
+      return;
+    case 'remove':
+      endActivity(context, instance, { status: 'Successful' });
+      group.instances.delete(instance.id);
   }
 }
 
-function observe(context: Context, group: ScalingGroup, instance: GroupInstance): void {
-  const state = context.store.instances.get(instance.id)?.state;
-  const now = context.clock.now();
-  switch (instance.lifecycle) {
-    case 'Pending':
-      if (state === 'pending') return;
-      instance.lifecycle = 'InService';
-      instance.inServiceAt = now;
-      if (state !== 'running') group.launchAfter = now + retryMs;
-      return;
-    case 'InService':
-      if (!group.suspended.has('HealthCheck') && failsHealthCheck(context, group, instance))
-        instance.health = 'Unhealthy';
-      return;
-    case 'Terminating':
-      if (state === 'terminated') group.instances.delete(instance.id);
+async function tryLaunch(context: Context, group: ScalingGroup, launch: Launch): Promise<void> {
+  const description = 'Launching a new EC2 instance';
+  const cause = launch.rebalances
+    ? "the group's zones are unbalanced"
+    : 'the group has fewer instances than its desired capacity';
+  try {
+    const instance = await launchInstance(context, group, launch);
+    instance.activity = recordActivity(context, group, {
+      description: `${description}: ${instance.id}`,
+      cause,
+    });
+  } catch (error) {
+    const at = context.clock.now();
+    if (error instanceof ApiError && zoneErrors.has(error.code))
+      group.zoneLaunchAfter.set(launch.location.zone, at + retryMs);
+    else group.launchAfter = at + retryMs;
+    const end = { at, status: 'Failed', message: errorMessage(error) } as const;
+    recordActivity(context, group, { description, cause, end });
   }
+}
+
+function checkHealth(context: Context, group: ScalingGroup, instance: GroupInstance): void {
+  if (instance.lifecycle !== 'InService' || group.suspended.has('HealthCheck')) return;
+  if (failsHealthCheck(context, group, instance)) instance.health = 'Unhealthy';
 }
 
 /**
@@ -77,28 +105,14 @@ function observe(context: Context, group: ScalingGroup, instance: GroupInstance)
 function failsHealthCheck(
   { store, clock }: Context,
   { settings, checkedAt }: ScalingGroup,
-  { id, inServiceAt }: GroupInstance,
+  { id, since }: GroupInstance,
 ): boolean {
   const instance = store.instances.get(id);
   if (instance?.state !== 'running') return true;
-  if (clock.now() < inServiceAt + settings.graceSeconds * 1000) return false;
+  if (clock.now() < since + settings.graceSeconds * 1000) return false;
   const tasks = store.rootTasks.all().filter(({ instanceId }) => instanceId === id);
   return (
     instance.systemDown === true ||
     tasks.some(({ state, completeTime = 0 }) => state === 'in-progress' || completeTime >= checkedAt)
   );
-}
-
-/** Terminates a group's instance. As on AWS, EC2's termination protection does not prevent this. */
-function terminate(context: Context, group: ScalingGroup, { instance, cause }: Termination): void {
-  instance.lifecycle = 'Terminating';
-  const state = context.store.instances.get(instance.id)?.state;
-  if (state !== 'terminated' && state !== 'shutting-down')
-    beginTerminate(context, instance.id, userInitiated);
-  record(context, group, { description: `Terminating EC2 instance: ${instance.id}`, cause });
-}
-
-function record({ clock }: Context, group: ScalingGroup, activity: Omit<ScalingActivity, 'at' | 'id'>): void {
-  const newest = { ...activity, id: randomUUID(), at: clock.now() };
-  group.activities = [newest, ...group.activities].slice(0, keptActivities);
 }

@@ -1,6 +1,8 @@
+import { randomUUID } from 'node:crypto';
 import { z } from 'zod';
 import type { Context } from '../context.js';
-import type { ScalingGroup } from '../model/scaling-group.js';
+import { partitionOf } from '../model/partition.js';
+import type { LaunchConfiguration, ScalingGroup } from '../model/scaling-group.js';
 import type { XmlNode } from '../protocol/answer.js';
 import { ApiError, unsupported } from '../protocol/error.js';
 import { parseParams, requiredList } from '../protocol/params.js';
@@ -34,8 +36,8 @@ function parse<T>(schema: z.ZodType<T>, params: ParamNode): T {
 }
 
 /** The schema of a Query protocol list: `Name.member.1`, or `Name=` if it is empty. An omitted list is parsed as empty. */
-export function memberList<T extends z.ZodType>(item: T): z.ZodType<z.output<T>[]> {
-  const filled = z.strictObject({ member: requiredList(item) }).optional();
+export function memberList<T extends z.ZodType>(item: T, max = 1000): z.ZodType<z.output<T>[]> {
+  const filled = z.strictObject({ member: requiredList(item, max) }).optional();
   return z
     .preprocess((value) => (value === '' ? undefined : value), filled)
     .optional()
@@ -55,4 +57,29 @@ export function findGroup({ store }: Context, name: string): ScalingGroup {
   const group = store.scalingGroups.get(name);
   if (group === undefined) throw invalid(`AutoScalingGroup name not found - ${name}`);
   return group;
+}
+
+/**
+ * Finds a launch configuration by name.
+ * @throws {ApiError} if there is no such configuration.
+ */
+export function findConfiguration({ store }: Context, name: string): LaunchConfiguration {
+  const configuration = store.launchConfigurations.get(name);
+  if (configuration === undefined) throw invalid(`Launch configuration name not found - ${name}`);
+  return configuration;
+}
+
+/** Returns the items that a request names, or all of them if it names none. */
+export function orAll<T>(named: readonly T[], all: readonly T[]): readonly T[] {
+  return named.length === 0 ? all : named;
+}
+
+/** Creates the ARN of a new group or launch configuration. */
+export function createArn(
+  { region, accountId }: Context,
+  type: 'autoScalingGroup' | 'launchConfiguration',
+  name: string,
+): string {
+  const scope = `arn:${partitionOf(region).partition}:autoscaling:${region}:${accountId}`;
+  return `${scope}:${type}:${randomUUID()}:${type}Name/${name}`;
 }

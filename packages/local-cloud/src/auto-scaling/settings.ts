@@ -1,13 +1,14 @@
 import type { z } from 'zod';
 import type { Context } from '../context.js';
-import type { GroupSettings } from '../model/scaling-group.js';
+import type { GroupSettings, LaunchSource, ScalingGroup } from '../model/scaling-group.js';
 import { leaf, members } from '../protocol/read-xml.js';
 import type { templateReference } from '../launch/request.js';
-import { invalid } from './request.js';
+import { findConfiguration, invalid } from './request.js';
 
 /** The settings in a request to create or update a group. */
 export interface SettingsRequest {
   readonly LaunchTemplate?: z.output<typeof templateReference> | undefined;
+  readonly LaunchConfigurationName?: string | undefined;
   readonly VPCZoneIdentifier?: string | undefined;
   readonly AvailabilityZones?: readonly string[] | undefined;
   readonly MinSize?: number | undefined;
@@ -17,22 +18,32 @@ export interface SettingsRequest {
   readonly HealthCheckGracePeriod?: number | undefined;
 }
 
-/**
- * Merges a request into an Auto Scaling group's current settings, which are empty for a new group. Throws for unknown subnets and
- * templates, and for contradictory sizes.
- */
-export async function mergeSettings(
-  context: Context,
+/** The resources that a request names, if it names them. */
+export interface References {
+  readonly source: LaunchSource | undefined;
+  readonly locations: GroupSettings['locations'] | undefined;
+}
+
+/** Looks up the subnets and the template or launch configuration of a request. Throws if one does not exist. */
+export async function resolveReferences(context: Context, request: SettingsRequest): Promise<References> {
+  const locations = await resolveLocations(context, request);
+  return { locations, source: await resolveSource(context, request) };
+}
+
+/** Merges a request into an Auto Scaling group's current settings, which are empty for a new group. Throws for contradictory sizes. Pure. */
+export function mergeSettings(
   request: SettingsRequest,
+  references: References,
   current: Partial<GroupSettings> = {},
-): Promise<GroupSettings> {
-  const { LaunchTemplate: reference, HealthCheckType, HealthCheckGracePeriod } = request;
-  const template = reference === undefined ? current.template : await findTemplate(context, reference);
-  if (template === undefined) throw invalid('Valid requests must contain a LaunchTemplate.');
-  const locations = (await resolveLocations(context, request)) ?? current.locations;
+): GroupSettings {
+  const { HealthCheckType, HealthCheckGracePeriod } = request;
+  const source = references.source ?? current.source;
+  if (source === undefined)
+    throw invalid('Valid requests must contain either LaunchTemplate or LaunchConfigurationName.');
+  const locations = references.locations ?? current.locations;
   if (locations === undefined) throw invalid('At least one Availability Zone or VPC Subnet is required.');
   return {
-    template,
+    source,
     locations,
     ...sizesFrom(request, current),
     healthCheckType: HealthCheckType ?? current.healthCheckType ?? 'EC2',
@@ -59,6 +70,15 @@ export function sizesFrom(
   return { min, max, desired };
 }
 
+/**
+ * Changes a group's desired capacity for instances that join or leave it.
+ * @throws {ApiError} if the result is below the minimum or above the maximum size.
+ */
+export function adjustCapacity(group: ScalingGroup, change: number): void {
+  const DesiredCapacity = group.settings.desired + change;
+  group.settings = { ...group.settings, ...sizesFrom({ DesiredCapacity }, group.settings) };
+}
+
 async function resolveLocations(
   { networks }: Context,
   { VPCZoneIdentifier = '', AvailabilityZones = [] }: SettingsRequest,
@@ -69,15 +89,26 @@ async function resolveLocations(
   return subnets.map(({ placement: { zone, subnetId } }) => ({ zone, subnetId }));
 }
 
+async function resolveSource(
+  context: Context,
+  { LaunchTemplate: reference, LaunchConfigurationName: name }: SettingsRequest,
+): Promise<LaunchSource | undefined> {
+  if (name === undefined) return reference && findTemplate(context, reference);
+  if (reference !== undefined)
+    throw invalid('LaunchTemplate and LaunchConfigurationName cannot both be given.');
+  findConfiguration(context, name);
+  return { kind: 'configuration', name };
+}
+
 async function findTemplate(
   { plane, launches }: Context,
   { LaunchTemplateId, LaunchTemplateName, Version: version = '$Default' }: z.output<typeof templateReference>,
-): Promise<GroupSettings['template']> {
+): Promise<LaunchSource> {
   const found = members(await plane.ec2('DescribeLaunchTemplates', {}), 'launchTemplates')
     .map((one) => ({ id: leaf(one, 'launchTemplateId'), name: leaf(one, 'launchTemplateName') }))
     .find(({ id, name }) => id === LaunchTemplateId || name === LaunchTemplateName);
   if (found === undefined) throw invalid('The specified launch template does not exist.');
   // This lookup is only for validation: it throws if the launch template has no such version.
   await launches.template({ id: found.id, version });
-  return { ...found, version };
+  return { kind: 'template', ...found, version };
 }

@@ -1,20 +1,16 @@
 import { timestamp } from '../model/clock.js';
-import type { ScalingActivity, ScalingGroup } from '../model/scaling-group.js';
+import type { LaunchSource, ScalingActivity, ScalingGroup } from '../model/scaling-group.js';
 import type { XmlNode } from '../protocol/answer.js';
 
 /** https://docs.aws.amazon.com/autoscaling/ec2/APIReference/API_AutoScalingGroup.html */
 export function groupXml(group: ScalingGroup): XmlNode {
-  const { template, locations, min, max, desired, healthCheckType, graceSeconds } = group.settings;
+  const { source, locations, min, max, desired, healthCheckType, graceSeconds } = group.settings;
   return {
     AutoScalingGroupName: group.name,
     AutoScalingGroupARN: group.arn,
     CreatedTime: timestamp(group.createdAt),
     Status: group.state === 'deleting' ? 'Delete in progress' : undefined,
-    LaunchTemplate: {
-      LaunchTemplateId: template.id,
-      LaunchTemplateName: template.name,
-      Version: template.version,
-    },
+    ...sourceXml(source),
     AvailabilityZones: { member: [...new Set(locations.map(({ zone }) => zone))] },
     VPCZoneIdentifier: locations.flatMap(({ subnetId }) => subnetId ?? []).join(','),
     MinSize: min,
@@ -27,11 +23,12 @@ export function groupXml(group: ScalingGroup): XmlNode {
     NewInstancesProtectedFromScaleIn: false,
     SuspendedProcesses: { member: [...group.suspended].map((ProcessName) => ({ ProcessName })) },
     Instances: {
-      member: [...group.instances.values()].map(({ id, zone, lifecycle, health }) => ({
-        InstanceId: id,
-        AvailabilityZone: zone,
-        LifecycleState: lifecycle,
-        HealthStatus: health,
+      member: [...group.instances.values()].map((instance) => ({
+        InstanceId: instance.id,
+        AvailabilityZone: instance.zone,
+        LifecycleState: instance.lifecycle,
+        HealthStatus: instance.health,
+        ...sourceXml(instance.source),
         ProtectedFromScaleIn: false,
       })),
     },
@@ -47,16 +44,24 @@ export function groupXml(group: ScalingGroup): XmlNode {
   };
 }
 
+function sourceXml(source: LaunchSource | undefined): XmlNode {
+  if (source?.kind !== 'template') return { LaunchConfigurationName: source?.name };
+  return {
+    LaunchTemplate: { LaunchTemplateId: source.id, LaunchTemplateName: source.name, Version: source.version },
+  };
+}
+
 /** https://docs.aws.amazon.com/autoscaling/ec2/APIReference/API_Activity.html */
-export function activityXml(group: string, { id, at, description, cause, error }: ScalingActivity): XmlNode {
+export function activityXml(group: string, { id, at, description, cause, end }: ScalingActivity): XmlNode {
   return {
     ActivityId: id,
     AutoScalingGroupName: group,
     StartTime: timestamp(at),
     Description: description,
     Cause: cause,
-    StatusCode: error === undefined ? 'Successful' : 'Failed',
-    StatusMessage: error,
-    Progress: 100,
+    EndTime: end && timestamp(end.at),
+    StatusCode: end?.status ?? 'InProgress',
+    StatusMessage: end?.message,
+    Progress: end === undefined ? 50 : 100,
   };
 }

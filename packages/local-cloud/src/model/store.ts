@@ -1,7 +1,7 @@
 import type { Image } from './image.js';
 import type { Instance } from './instance.js';
 import type { RootTask } from './root-task.js';
-import type { ScalingGroup } from './scaling-group.js';
+import type { LaunchConfiguration, ScalingGroup } from './scaling-group.js';
 import type { Snapshot, Volume } from './volume.js';
 import type { VolumeModification } from './volume-modification.js';
 import { LaggingTable, type Lag } from './versioned.js';
@@ -33,6 +33,8 @@ export interface Store {
   readonly descriptions: Map<string, string>;
   /** The Auto Scaling groups by name. */
   readonly scalingGroups: Map<string, ScalingGroup>;
+  /** The launch configurations by name. */
+  readonly launchConfigurations: Map<string, LaunchConfiguration>;
 }
 
 /** Creates an empty store. Describe views lag by `lag`, and tags by at least `tagLag` (ms). */
@@ -48,6 +50,7 @@ export function createStore(lag: Lag, now: () => number, tagLag: Lag = () => 0):
     staleMetadata: new Map(),
     descriptions: new Map(),
     scalingGroups: new Map(),
+    launchConfigurations: new Map(),
   };
 }
 

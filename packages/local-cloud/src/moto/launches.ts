@@ -21,13 +21,14 @@ export function motoLaunches(moto: Moto): LaunchDirectory {
         ...(reference.name === undefined ? {} : { LaunchTemplateName: reference.name }),
         'LaunchTemplateVersion.1': reference.version,
       });
-      return templateParams(launchedTagsOnly(templateData(answer, reference)));
+      const [found] = members(answer, 'launchTemplateVersionSet');
+      const params = templateParams(launchedTagsOnly(templateData(found, reference)));
+      return { version: leaf(found, 'versionNumber'), params };
     },
   };
 }
 
-function templateData(answer: ParsedXml, reference: TemplateReference): ParsedXml {
-  const [version] = members(answer, 'launchTemplateVersionSet');
+function templateData(version: ParsedXml | undefined, reference: TemplateReference): ParsedXml {
   const data = version?.['launchTemplateData'];
   if (version === undefined) {
     throw new ApiError(

@@ -112,19 +112,19 @@ export const phraseSources = {
   rehearsalSearches: ['search for leftover resources', 'packages/rehearsal/src/rehearse/rehearse.ts'],
   hostTooBusy: ['this host was too busy to judge', 'packages/rehearsal/src/checks/speed.ts'],
   // Names of the checks in a rehearsal's report.
-  checkWritesKept: ['no acknowledged write was lost', 'packages/rehearsal/src/checks/data.ts'],
-  checkLinearizable: ['the history is linearizable', 'packages/rehearsal/src/checks/data.ts'],
+  checkWritesKept: ['no acknowledged write was lost', 'packages/operator/src/rollout/traffic/data-checks.ts'],
+  checkLinearizable: ['the history is linearizable', 'packages/operator/src/rollout/traffic/data-checks.ts'],
   checkLoadedDataKept: [
     'the data written before the upgrade is on every member',
     'packages/rehearsal/src/checks/loaded.ts',
   ],
   checkClientsActive: [
     'clients sent traffic until the run ended',
-    'packages/rehearsal/src/checks/clients-active.ts',
+    'packages/operator/src/rollout/traffic/clients-active.ts',
   ],
   checkMembersSampled: [
     'every member was sampled throughout the run',
-    'packages/rehearsal/src/checks/clients-active.ts',
+    'packages/rehearsal/src/checks/sampling.ts',
   ],
   checkOneAtATime: [
     'no node was taken down while another was out',

@@ -1,9 +1,8 @@
+import { clientsActiveCheck, dataChecks } from '@moult/operator/internal/traffic';
 import { type Check, hasTerms, type ObservedQuorum, type ObservedTraffic } from '@moult/report/internal';
 import { hasLeader, type Plan } from '@moult/rolling-upgrade/internal';
 import { type Evidence, listIntervals } from './evidence.js';
-import { samplingCheck, clientsActiveCheck } from './clients-active.js';
 import { configurationCheck } from './configuration.js';
-import { dataChecks } from './data.js';
 import { detachCheck } from './detach.js';
 import { hostCheck } from './host.js';
 import { handoverCheck } from './leadership.js';
@@ -14,6 +13,7 @@ import { outageCheck } from './outage.js';
 import { quorumCheck } from './quorum-held.js';
 import { replicaChecks } from './replicas.js';
 import { checkMemberChanges, listSampledNodes } from './resize.js';
+import { samplingCheck } from './sampling.js';
 import { excusingWaits, rulesFor, type SpeedRules } from './speed.js';
 import { successCheck } from './success.js';
 import { versionChecks } from './versions.js';

@@ -11,9 +11,9 @@ import {
   type TerraformChange,
 } from '@moult/report/internal';
 import type { Interval } from '@moult/history-checker/internal';
+import type { ReadBack } from '@moult/operator/internal/traffic';
 import type { ScriptedWorkload } from '@moult/service';
 import type { RequestedSpeed } from './speed.js';
-import type { ReadBack } from '../traffic/read-back.js';
 import type { ClientsResult } from '../clients/messages.js';
 import type { RunRead } from '../watch/journal.js';
 

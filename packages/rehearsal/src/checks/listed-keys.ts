@@ -1,7 +1,6 @@
 import { isAcknowledgedWrite } from '@moult/history-checker/internal';
+import type { ReadBack, TrafficRecord } from '@moult/operator/internal/traffic';
 import type { Check } from '@moult/report/internal';
-import type { ReadBack } from '../traffic/read-back.js';
-import type { TrafficRecord } from '../traffic/traffic.js';
 
 // The report's headline looks both checks up by these names.
 const lost = 'no acknowledged write was lost';

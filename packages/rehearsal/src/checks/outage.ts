@@ -1,7 +1,7 @@
 import { type Interval, longestGaps, silences } from '@moult/history-checker/internal';
+import type { TrafficRecord } from '@moult/operator/internal/traffic';
 import type { Check, ObservedTraffic } from '@moult/report/internal';
 import { seconds } from '../host/waits.js';
-import type { TrafficRecord } from '../traffic/traffic.js';
 import { judgeOverBudget, type SpeedRules, type Timed } from './speed.js';
 
 /** The clients' traffic, and the time spans of the upgrade steps that ran meanwhile. */

@@ -1,11 +1,11 @@
 import { silences } from '@moult/history-checker/internal';
+import type { TrafficRecord } from '@moult/operator/internal/traffic';
 import type { Check, ObservedQuorum, Stretch } from '@moult/report/internal';
 import { type Entry, type Plan, quorumOf } from '@moult/rolling-upgrade/internal';
 import { seconds } from '../host/waits.js';
 import { computeToleranceMs } from '../traffic/absences.js';
 import { voterCounts } from '../traffic/quorum-summary.js';
 import { defaultSampling } from '../traffic/sampler.js';
-import type { TrafficRecord } from '../traffic/traffic.js';
 import { downTimes, judgeOverBudget, type SpeedRules, type Timed } from './speed.js';
 
 const name = 'the quorum held throughout';

@@ -1,7 +1,7 @@
 import { type FinalReads, isAcknowledgedWrite, type Operation } from '@moult/history-checker/internal';
+import type { ReadBack } from '@moult/operator/internal/traffic';
 import type { Check } from '@moult/report/internal';
 import { clockText } from '@moult/rolling-upgrade/internal';
-import type { ReadBack } from '../traffic/read-back.js';
 
 /** The evidence for judging the rehearsal of a service without a leader. */
 export interface ReplicaEvidence {

@@ -1,7 +1,6 @@
 import type { Operation } from '@moult/history-checker/internal';
+import { clientsActiveCheck, type TrafficRecord } from '@moult/operator/internal/traffic';
 import { expect, test } from 'vitest';
-import type { TrafficRecord } from '../traffic/traffic.js';
-import { clientsActiveCheck } from './clients-active.js';
 import { rulesFor } from './speed.js';
 import { successCheck } from './success.js';
 

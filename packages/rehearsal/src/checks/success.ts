@@ -1,7 +1,6 @@
 import { isAcknowledgedWrite, type Operation } from '@moult/history-checker/internal';
+import { defaultTraffic, type TrafficRecord } from '@moult/operator/internal/traffic';
 import type { Check, Stretch } from '@moult/report/internal';
-import { defaultTraffic } from '../traffic/slots.js';
-import type { TrafficRecord } from '../traffic/traffic.js';
 import { type SpeedRules, describeBusyHost } from './speed.js';
 
 /**

@@ -1,8 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { defaultTraffic, processClock as clock, Traffic, type TrafficRecord } from '@moult/operator/internal/traffic';
 import type { Answer, QuorumProbe, ScriptedWorkload, Workload, WorkloadConnection } from '@moult/service';
-import { processClock as clock } from '../traffic/clock.js';
-import { defaultTraffic } from '../traffic/slots.js';
-import { Traffic, type TrafficRecord } from '../traffic/traffic.js';
 import type { LiveWatch } from '../watch/live-status.js';
 import { createScriptRunner } from './create-script-runner.js';
 import { ScriptWriter } from '../workload/script-writer.js';

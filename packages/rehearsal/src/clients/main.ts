@@ -1,13 +1,12 @@
 import { writeFileSync } from 'node:fs';
 import { setPriority } from 'node:os';
+import { defaultTraffic, processClock } from '@moult/operator/internal/traffic';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import type { ServiceDefinition } from '@moult/service';
 import { type HostOrder, HostWatch } from '../host/host-watch.js';
 import { nothingMeasured } from '../host/waits.js';
 import { loadWorkload } from '../service/rehearsals.js';
-import { processClock } from '../traffic/clock.js';
 import { defaultSampling, Sampler } from '../traffic/sampler.js';
-import { defaultTraffic } from '../traffic/slots.js';
 import { LiveWatch } from '../watch/live-status.js';
 import { beginKeyValueTraffic, beginScriptedTraffic } from './begin-traffic.js';
 import { withApplication } from './clients-machine.js';

@@ -1,10 +1,10 @@
 import type { CloudAccess, ClusterTarget, SshRouteRequest } from '@moult/operator/internal';
+import type { TrafficRecord } from '@moult/operator/internal/traffic';
 import type { ObservedLoad } from '@moult/report/internal';
 import type { HostOrder } from '../host/host-watch.js';
 import type { HostLoad } from '../host/waits.js';
 import type { DescriptionSource } from '../service/load-service.js';
 import type { QuorumSample } from '../traffic/sampler.js';
-import type { TrafficRecord } from '../traffic/traffic.js';
 import type { Application } from './clients-machine.js';
 import type { LiveStatus } from '../watch/live-status.js';
 

@@ -1,6 +1,6 @@
+import type { ReadBack } from '@moult/operator/internal/traffic';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { type Copies, readReplicas } from './read-replicas.js';
-import type { ReadBack } from '../traffic/read-back.js';
 import { storedValue } from '../workload/script-writer.js';
 import { describeExit, type ScriptRun, type ScriptRunner } from '../workload/scripts.js';
 

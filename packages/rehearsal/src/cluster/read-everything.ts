@@ -1,8 +1,6 @@
 import type { Held } from '@moult/history-checker/internal';
+import { defaultTraffic, processClock, type ReadBack, readBack } from '@moult/operator/internal/traffic';
 import type { KvTarget } from '@moult/service';
-import { processClock } from '../traffic/clock.js';
-import { type ReadBack, readBack } from '../traffic/read-back.js';
-import { defaultTraffic } from '../traffic/slots.js';
 import { trafficKeyPrefix } from '../clients/start-clients.js';
 
 /** The members' final values, for the traffic's keys and for the preloaded keys. */

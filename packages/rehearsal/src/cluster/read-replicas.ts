@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { ReadBack } from '@moult/operator/internal/traffic';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { findUnderReplicatedKeys } from '../checks/replicas.js';
-import type { ReadBack } from '../traffic/read-back.js';
 
 /** Retries for reading the replicas. A replica that timed out gets the write later from its coordinator, which takes up to half a minute. */
 const polling = { tries: 12, everyMs: 5_000 };

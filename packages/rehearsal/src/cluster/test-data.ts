@@ -1,7 +1,7 @@
+import type { ReadBack } from '@moult/operator/internal/traffic';
 import type { KvTarget } from '@moult/service';
 import { acknowledgedValues } from '../checks/replicas.js';
 import type { ClusterRoute } from '../clients/messages.js';
-import type { ReadBack } from '../traffic/read-back.js';
 import { createScriptRunner } from '../clients/create-script-runner.js';
 import { listKeys } from './list-keys.js';
 import { load } from './load.js';

@@ -1,5 +1,5 @@
+import { FakeClock } from '@moult/operator/internal/traffic/testing';
 import { expect, test } from 'vitest';
-import { FakeClock } from '../traffic/test-support/fake-clock.js';
 import { Application } from './application.js';
 
 test('only keys that a check has seen are deleted', async () => {

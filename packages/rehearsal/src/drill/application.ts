@@ -1,6 +1,5 @@
+import { runWithDeadline, sleepOn, type TrafficClock } from '@moult/operator/internal/traffic';
 import type { Answer } from '@moult/service';
-import { sleepOn, type TrafficClock } from '../traffic/clock.js';
-import { runWithDeadline } from '../traffic/within.js';
 import type { Request } from './expected-data.js';
 import type { ApplicationClient } from './ports.js';
 

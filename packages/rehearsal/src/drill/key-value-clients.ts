@@ -1,3 +1,4 @@
+import { processClock, runWithDeadline } from '@moult/operator/internal/traffic';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import type {
   Answer,
@@ -8,8 +9,6 @@ import type {
   Workload,
   WorkloadConnection,
 } from '@moult/service';
-import { processClock } from '../traffic/clock.js';
-import { runWithDeadline } from '../traffic/within.js';
 import { storedValue } from '../workload/script-writer.js';
 import type { ApplicationClient, DrillClients, ReplicaCopies } from './ports.js';
 

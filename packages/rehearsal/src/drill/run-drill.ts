@@ -1,6 +1,7 @@
 import { runScript } from '@moult/aws/internal';
 import type { ClusterDescription } from '@moult/cluster-stack/internal';
 import type { ClusterSession, Throwaway } from '@moult/operator/internal';
+import { processClock } from '@moult/operator/internal/traffic';
 import type { DrillParts as ReportedDrill } from '@moult/report/internal';
 import { requireCapability, type ServiceDefinition } from '@moult/service';
 import { connectToClients, dialMember, launchClientsMachine } from '../clients/clients-machine.js';
@@ -9,7 +10,6 @@ import { createCluster, type CreationParts, readSessionStack } from '../scenario
 import { describeEnvironment } from '../request/environment.js';
 import type { RehearsalRequest } from '../request/request.js';
 import { deriveStart } from '../scenario/commands.js';
-import { processClock } from '../traffic/clock.js';
 import { deriveScriptPrefix } from '../workload/script-prefix.js';
 import { createFaults } from './faults.js';
 import { type ApplicationRoute, createKeyValueClients } from './key-value-clients.js';

@@ -1,7 +1,7 @@
+import { processClock } from '@moult/operator/internal/traffic';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import type { Answer, ClientCredentials, WorkloadScripts } from '@moult/service';
 import { listCopies } from '../cluster/list-keys.js';
-import { processClock } from '../traffic/clock.js';
 import { RunningScript } from '../workload/running-script.js';
 import { describeExit, type ScriptInputs, ScriptRunner, type Shell } from '../workload/scripts.js';
 import type { ApplicationClient, DrillClients } from './ports.js';

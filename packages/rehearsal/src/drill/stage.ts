@@ -1,8 +1,8 @@
 import type { ClusterBackup, ClusterStatus, NextStep } from '@moult/operator/internal/api';
+import { sleepOn, type TrafficClock } from '@moult/operator/internal/traffic';
 import type { Check, PlayedStep } from '@moult/report/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { DeadlinePassed, poll, type PollOptions, type ServiceDefinition } from '@moult/service';
-import { sleepOn, type TrafficClock } from '../traffic/clock.js';
 import { chooseNext, describeTrouble, findAdvisedOptions, isAction, reportsHealth } from './advice.js';
 import { Application } from './application.js';
 import { checkNames, judgeApplication, judgeData, judgeProgress } from './checks.js';

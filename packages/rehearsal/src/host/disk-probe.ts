@@ -1,7 +1,7 @@
 import { type FileHandle, open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { TrafficClock } from '../traffic/clock.js';
+import type { TrafficClock } from '@moult/operator/internal/traffic';
 import { parties, type Wait } from './waits.js';
 
 /** Interval between writes (ms). Members write forty times a second, so this adds little load. */

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import type { TrafficClock } from '../traffic/clock.js';
+import type { TrafficClock } from '@moult/operator/internal/traffic';
 import { DiskProbe } from './disk-probe.js';
 import { type Sought, ThreadFinder } from './find-threads.js';
 import { Schedstat, ThreadWaits } from './thread-waits.js';

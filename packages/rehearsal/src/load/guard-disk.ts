@@ -1,5 +1,5 @@
+import type { TrafficClock } from '@moult/operator/internal/traffic';
 import type { ObservedLoad } from '@moult/report/internal';
-import type { TrafficClock } from '../traffic/clock.js';
 
 /** The free space (GiB) at which the load stops. Three members write 60 MB/s of logs, and as much data at each checkpoint. */
 const reserveGiB = 5;

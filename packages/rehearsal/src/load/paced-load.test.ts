@@ -1,6 +1,6 @@
+import { FakeClock } from '@moult/operator/internal/traffic/testing';
 import { type LoadProfile, type LoadWriter, smallWrites } from '@moult/service';
 import { expect, test } from 'vitest';
-import { FakeClock } from '../traffic/test-support/fake-clock.js';
 import { firstBatchMs, PacedLoad } from './paced-load.js';
 
 const profile: LoadProfile = { ...smallWrites, perSecond: 200, concurrency: 4 };

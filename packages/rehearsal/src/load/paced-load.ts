@@ -1,8 +1,8 @@
 import { EventEmitter, once, setMaxListeners } from 'node:events';
+import { processClock, type TrafficClock } from '@moult/operator/internal/traffic';
 import type { ObservedLoad } from '@moult/report/internal';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
 import type { ClusterConnection, HeavyLoad, LoadProfile, LoadWriter } from '@moult/service';
-import { processClock, type TrafficClock } from '../traffic/clock.js';
 
 /** The interval (ms) at which due batches start. Writes that start together share their system calls. */
 const tickMs = 20;

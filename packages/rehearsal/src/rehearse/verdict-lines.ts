@@ -1,19 +1,8 @@
-import {
-  copyDurations,
-  hasTerms,
-  type Headline,
-  headlineOf,
-  type ReportVerdict,
-  type RunReport,
-  splitAbsences,
-  stepColumns,
-  summarizeStep,
-} from '@moult/report/internal';
+import { endLines, figureLine } from '@moult/operator/internal/traffic';
+import { copyDurations, hasTerms, headlineOf, type RunReport, splitAbsences, stepColumns, summarizeStep } from '@moult/report/internal';
 import { secondsText, spanText } from '@moult/rolling-upgrade/internal';
 import type { JudgedOutcome } from '../report/outcome-schema.js';
 import type { DrilledResult, JudgedResult } from '../report/result.js';
-
-const words = { passed: 'PASSED', failed: 'FAILED', 'no-verdict': 'NO VERDICT' } as const;
 
 /** Optional parts of the summary. */
 export interface SummaryOptions {
@@ -103,10 +92,6 @@ function recordLines({ record }: JudgedOutcome): readonly string[] {
   return [`record: ${record.path}`, ...(record.counts ? [] : [warning])];
 }
 
-function figureLine(name: string, figure: Headline['writePause']): readonly string[] {
-  return figure === null ? [] : [`${name}: ${figure.value} (${figure.note})`];
-}
-
 function quorumLine({ quorum, timeline }: RunReport): readonly string[] {
   if (quorum === null) return [];
   const { members, leaderChanges, termIncrements } = quorum;
@@ -129,19 +114,6 @@ function phaseLines({ phases, peakBytes, leastAvailableBytes: least }: JudgedOut
     ...phases.map(({ name, ms }) => `${secondsText(ms).padStart(9)}  ${name}`),
     `memory: at most ${mebibytes(peakBytes)} in this process${available}`,
   ];
-}
-
-/**
- * Formats a rehearsal's verdict. A pass is one line that mentions the first undecided check, if any (the report has the rest). Any other
- * verdict is preceded by all of its causes.
- */
-function endLines({ kind, causes }: ReportVerdict): readonly string[] {
-  const [first, ...rest] = causes.map(({ says }) => says);
-  if (kind !== 'passed' || first === undefined)
-    return [...causes.map(({ says }) => `  ${says}`), words[kind]];
-  const remark = `${first.charAt(0).toLowerCase()}${first.slice(1).replace(/\.$/, '')}`;
-  const more = rest.length === 0 ? '' : `; ${rest.length} more not judged, see the report`;
-  return [`${words[kind]}; ${remark}${more}`];
 }
 
 function mebibytes(bytes: number): string {

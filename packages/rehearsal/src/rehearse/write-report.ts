@@ -1,12 +1,12 @@
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { printHistory } from '@moult/history-checker/internal';
+import { printFinalReads } from '@moult/operator/internal/traffic';
 import { renderHtml } from '@moult/report';
 import { printReport, type RunReport } from '@moult/report/internal';
 import type { Leftovers } from '../leftovers/leftovers.js';
 import type { Evidence } from '../checks/evidence.js';
 import type { PhaseTime } from '../show/show.js';
-import { printFinalReads } from './final-reads.js';
 import type { JudgedOutcome } from '../report/outcome-schema.js';
 import type { JudgedResult } from '../report/result.js';
 

@@ -1,3 +1,4 @@
+import { summariseTraffic } from '@moult/operator/internal/traffic';
 import { reportOf } from '@moult/report';
 import { type Check, replacementsOf, type ReportParts, type RunReport } from '@moult/report/internal';
 import { hasWorkload, safetyChecks, speedChecks } from '../checks/checks.js';
@@ -7,7 +8,6 @@ import type { Leftovers } from '../leftovers/leftovers.js';
 import type { PhaseTime } from '../show/show.js';
 import { summariseQuorum } from '../traffic/quorum-summary.js';
 import { defaultSampling } from '../traffic/sampler.js';
-import { summariseTraffic } from '../traffic/summary.js';
 import { type Evidence, listIntervals } from '../checks/evidence.js';
 
 /**

@@ -1,10 +1,10 @@
 import type { Operation } from '@moult/history-checker/internal';
+import { defaultTraffic } from '@moult/operator/internal/traffic';
 import { type Faults, prng, Scenario, simRules } from '@moult/rolling-upgrade/simulator';
 import type { ObservedNode } from '@moult/report/internal';
 import { nothingMeasured } from '../host/waits.js';
 import type { Evidence } from '../checks/evidence.js';
 import { defaultSampling, type QuorumSample } from '../traffic/sampler.js';
-import { defaultTraffic } from '../traffic/slots.js';
 
 const nodes = ['kv-1', 'kv-2', 'kv-3'];
 const ids = nodes.map((node) => `id-of-${node}`);

@@ -1,7 +1,7 @@
 import type { Operation } from '@moult/history-checker/internal';
+import type { TrafficRecord } from '@moult/operator/internal/traffic';
 import { expect, test } from 'vitest';
 import { observableGaps, longestObservable } from './observable-gaps.js';
-import type { TrafficRecord } from './traffic.js';
 
 const recordOf = (
   operations: readonly Operation[],

@@ -1,5 +1,5 @@
 import { type Silence, silences } from '@moult/history-checker/internal';
-import type { TrafficRecord } from './traffic.js';
+import type { TrafficRecord } from '@moult/operator/internal/traffic';
 
 /** A write pause, and the part of it in which the clients were able to receive a response (ms). */
 export interface ObservableGap extends Silence {

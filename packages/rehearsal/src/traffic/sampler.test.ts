@@ -1,8 +1,8 @@
+import { FakeClock } from '@moult/operator/internal/traffic/testing';
 import type { QuorumProbe } from '@moult/service';
 import { describe, expect, test } from 'vitest';
 import { summariseQuorum } from './quorum-summary.js';
 import { type QuorumSample, Sampler } from './sampler.js';
-import { FakeClock } from './test-support/fake-clock.js';
 
 const nodes = ['kv-1', 'kv-2', 'kv-3'];
 

@@ -1,6 +1,5 @@
+import { graceMs, runWithDeadline, type TrafficClock } from '@moult/operator/internal/traffic';
 import type { Answer, QuorumAnswer, QuorumProbe, Sampling } from '@moult/service';
-import type { TrafficClock } from './clock.js';
-import { graceMs, runWithDeadline } from './within.js';
 
 /** One query and its result. Times are milliseconds of the given clock. */
 export interface QuorumSample {

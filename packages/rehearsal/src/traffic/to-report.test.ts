@@ -1,14 +1,11 @@
+import { defaultTraffic, summariseTraffic, Traffic } from '@moult/operator/internal/traffic';
+import { FakeClock, FakeStore } from '@moult/operator/internal/traffic/testing';
 import { parseReport, reportOf } from '@moult/report';
 import { intervalsOf, printReport, replacementsOf, type RunReport } from '@moult/report/internal';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
 import { summariseQuorum } from './quorum-summary.js';
 import { Sampler } from './sampler.js';
-import { defaultTraffic } from './slots.js';
-import { summariseTraffic } from './summary.js';
-import { FakeClock } from './test-support/fake-clock.js';
-import { FakeStore } from './test-support/fake-store.js';
-import { Traffic } from './traffic.js';
 
 const image = { id: 'ami', name: 'kv', version: '1', digest: null, base: null, sources: [] };
 

@@ -1,5 +1,5 @@
+import type { TrafficClock } from '@moult/operator/internal/traffic';
 import type { KvTarget, QuorumAnswer, QuorumProbe } from '@moult/service';
-import type { TrafficClock } from '../traffic/clock.js';
 
 /** The window over which the write rate is calculated (ms). */
 export const rateMs = 2_000;

@@ -1,6 +1,6 @@
 import { PassThrough } from 'node:stream';
+import { sleepOn, type TrafficClock } from '@moult/operator/internal/traffic';
 import { errorMessage } from '@moult/rolling-upgrade/internal';
-import { sleepOn, type TrafficClock } from '../traffic/clock.js';
 import { describeExit, type ScriptRunner } from './scripts.js';
 
 /** The delay (ms) before a script that has exited starts again. */

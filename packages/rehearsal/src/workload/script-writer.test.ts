@@ -2,9 +2,9 @@ import type { Readable } from 'node:stream';
 import type { CommandExit } from '@moult/aws/internal';
 import { measureAvailability } from '@moult/history-checker';
 import { isAcknowledgedWrite } from '@moult/history-checker/internal';
+import { FakeClock } from '@moult/operator/internal/traffic/testing';
 import { expect, test } from 'vitest';
 import { standstills } from '../traffic/observable-gaps.js';
-import { FakeClock } from '../traffic/test-support/fake-clock.js';
 import { firstWriteMs, ScriptWriter } from './script-writer.js';
 import type { ScriptRun } from './scripts.js';
 

@@ -1,7 +1,6 @@
 import { EventEmitter, once } from 'node:events';
 import type { Operation } from '@moult/history-checker/internal';
-import { defaultTraffic } from '../traffic/slots.js';
-import type { TrafficRecord, Withheld } from '../traffic/traffic.js';
+import { defaultTraffic, type TrafficRecord, type Withheld } from '@moult/operator/internal/traffic';
 import { RunningScript, type ScriptParts } from './running-script.js';
 
 /** A workload has no values, so the history has this one for every key. */

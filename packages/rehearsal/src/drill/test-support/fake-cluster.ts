@@ -1,8 +1,8 @@
 import type { ClusterStatus, NextStep } from '@moult/operator/internal/api';
+import { sleepOn } from '@moult/operator/internal/traffic';
+import { FakeClock } from '@moult/operator/internal/traffic/testing';
 import type { DrillStep } from '@moult/report/internal';
 import type { Answer, ClientCredentials } from '@moult/service';
-import { sleepOn } from '../../traffic/clock.js';
-import { FakeClock } from '../../traffic/test-support/fake-clock.js';
 import { playStory } from '../play-story.js';
 import type { CommandEnd, DrillClients, DrillFaults, DrillOperator } from '../ports.js';
 

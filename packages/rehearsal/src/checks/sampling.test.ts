@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { simulateEvidence } from '../test-support/material.js';
-import { samplingCheck } from './clients-active.js';
+import { samplingCheck } from './sampling.js';
 
 test('sampling at half the configured rate is undecided, because an outage may fall between two samples', async () => {
   const { run, watched } = await simulateEvidence();

@@ -7,7 +7,7 @@ import {
 } from '@moult/history-checker/internal';
 import { defaultLimits, type Limits } from '@moult/history-checker/internal';
 import type { Check } from '@moult/report/internal';
-import type { ReadBack } from '../traffic/read-back.js';
+import type { ReadBack } from './read-back.js';
 
 // The names of the two data checks. The report's headline looks the checks up by these names.
 const lost = 'no acknowledged write was lost';

@@ -1,5 +1,5 @@
 import type { Answer, Found, KvTarget } from '@moult/service';
-import type { TrafficClock } from '../clock.js';
+import type { TrafficClock } from './clock.js';
 
 /** The current behaviour of a fake member. */
 export type MemberBehaviour = 'well' | 'slow' | 'hanging' | 'refusing' | 'throwing' | 'forgetful';

@@ -1,8 +1,8 @@
 import type { KvTarget } from '@moult/service';
 import { expect, test } from 'vitest';
 import { readBack } from './read-back.js';
-import { FakeClock } from './test-support/fake-clock.js';
-import { FakeStore } from './test-support/fake-store.js';
+import { FakeClock } from './fake-clock.js';
+import { FakeStore } from './fake-store.js';
 
 interface Script {
   readonly store: FakeStore;

@@ -1,8 +1,8 @@
 import { judge } from '@moult/history-checker';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { defaultTraffic, buildSlot, type TrafficSettings } from './slots.js';
-import { FakeClock } from './test-support/fake-clock.js';
-import { FakeStore } from './test-support/fake-store.js';
+import { FakeClock } from './fake-clock.js';
+import { FakeStore } from './fake-store.js';
 import { Traffic, type TrafficRecord } from './traffic.js';
 
 const members = ['kv-1', 'kv-2', 'kv-3'];

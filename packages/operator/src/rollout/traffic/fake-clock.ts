@@ -1,4 +1,4 @@
-import type { TrafficClock } from '../clock.js';
+import type { TrafficClock } from './clock.js';
 
 interface Due {
   readonly at: number;

@@ -1,0 +1,10 @@
+export { clientsActiveCheck } from './clients-active.js';
+export { processClock, sleepOn, type TrafficClock } from './clock.js';
+export { dataChecks } from './data-checks.js';
+export { printFinalReads } from './final-reads.js';
+export { type ReadBack, readBack } from './read-back.js';
+export { defaultTraffic } from './slots.js';
+export { endLines, figureLine } from './summary-lines.js';
+export { summariseTraffic } from './summary.js';
+export { Traffic, type TrafficRecord, type Withheld } from './traffic.js';
+export { graceMs, runWithDeadline } from './within.js';

@@ -1,0 +1,2 @@
+export { FakeClock } from './fake-clock.js';
+export { FakeStore } from './fake-store.js';

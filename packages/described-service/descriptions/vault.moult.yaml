@@ -27,6 +27,11 @@ requires:
   - value: pilot.data.cleanup_dead_servers
     is: false
     because: autopilot would remove a member while it is out; with a member's URL in VAULT_ADDR and an administrator's token in VAULT_TOKEN, run vault operator raft autopilot set-config -cleanup-dead-servers=false
+# A token's cubbyhole is stored in Raft like any secret, needs no mount, and is invisible to every other token.
+keyValue:
+  write: { put: '/v1/cubbyhole/{key}', json: { value: '{value}' } }
+  read: { get: '/v1/cubbyhole/{key}', status: [200, 404], value: answer.data.value }
+  delete: { delete: '/v1/cubbyhole/{key}' }
 # Only the active member opens audit files and starts plugins.
 needs:
   - name: audit file

@@ -87,9 +87,13 @@ async function warnOfUnproved(
 
 function discoveryOf(description: Description): Omit<AdoptionSupport, 'health'> {
   const { port, otherPorts = [], ...server } = description.server;
-  const { companions = [], http, ask } = description;
+  const { companions = [], http, ask, keyValue } = description;
   return {
     server,
+    ...(keyValue !== undefined && {
+      workload: async () =>
+        (await import('./workload/key-value-workload.js')).buildKeyValueWorkload(description, keyValue),
+    }),
     companions: companions.map((companion) => ({ ...companion, required: true })),
     ports: {
       usual: [port, ...otherPorts],

@@ -4,6 +4,7 @@ import type { ClientSettings, RequestLimits } from './client.js';
 import type { ClusterConnection } from './connection.js';
 import type { MemberReplacement } from './member-replacement.js';
 import type { Reason } from './reason.js';
+import type { AdoptedWorkload } from './workload.js';
 
 /** Identifies the server process by its name and an open data file, which distinguishes it from clients and agents. */
 export interface ServerPattern {
@@ -103,6 +104,8 @@ export interface AdoptionSupport {
   ): { readonly reason: Reason; readonly says: string; readonly next: string } | undefined;
   /** Reads a key that need not exist, to detect anonymous access. */
   read?(connection: ClusterConnection, node: string, key: string): Promise<unknown>;
+  /** Loads the clients of `--verify-writes`, which is refused without them. */
+  readonly workload?: () => Promise<AdoptedWorkload>;
   /** The ports besides the API's whose certificates are checked for expiry. */
   certificatePorts?(
     connection: ClusterConnection,

@@ -90,6 +90,7 @@ export {
 } from './heavy-load.js';
 export { tryParseJson } from './try-parse-json.js';
 export type {
+  AdoptedWorkload,
   Answer,
   ApplicationMachine,
   Bakes,

@@ -6,7 +6,7 @@ import type { HeavyLoad } from './heavy-load.js';
 /** The stored value of a key. */
 export interface Found {
   readonly value: string | null;
-  /** The store's revision of the key, which every write changes; 0 if the key is absent. */
+  /** The store's revision of the key, which every write changes; 0 if the key is absent, or the store has no revisions. */
   readonly version: number;
 }
 
@@ -148,6 +148,14 @@ export interface Workload {
     connection: ClusterConnection,
     limits: RequestLimits,
   ) => Promise<MemberIdentity>;
+}
+
+/** The clients with which `--verify-writes` writes to an adopted cluster. */
+export interface AdoptedWorkload {
+  /** If false, `cas` is never called. */
+  readonly hasCompareAndSet: boolean;
+  /** Creates a client of one member, with the operator's credentials. It must keep no connection that needs closing. */
+  readonly target: (node: string, connection: ClusterConnection) => KvTarget;
 }
 
 /** How often a rehearsal samples each member, and the deadline of one sample (ms). */

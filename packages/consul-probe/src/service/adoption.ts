@@ -37,6 +37,7 @@ export const consulAdoption: AdoptionSupport = {
   ping: async (connection, node, limits) => (await connectToConsul(connection, node)).statusLeader(limits),
   memberName: async (connection, node) => (await (await connectToConsul(connection, node)).agentSelf()).node,
   read: async (connection, node, key) => (await connectToConsul(connection, node)).readKey(key, 'default'),
+  workload: async () => (await import('../workload/index.js')).adoptedWorkload,
   health: async (connection) => {
     const clients = await Promise.all(connection.nodes.map((node) => connectToConsul(connection, node)));
     const { members, reasons } = judge(await look(clients, { now: connection.now }));

@@ -5,15 +5,7 @@ import {
   requireResult,
   startTls,
 } from '@moult/member-probe/internal/workload';
-import {
-  buildSmallWrite,
-  type ClusterConnection,
-  type KvTarget,
-  type LoadWriter,
-  smallWrites,
-  type Workload,
-  type WorkloadConnection,
-} from '@moult/service';
+import { type AdoptedWorkload, buildSmallWrite, type ClusterConnection, type KvTarget, type LoadWriter, smallWrites, type Workload, type WorkloadConnection } from '@moult/service';
 import { consulClient } from '../client/client.js';
 import { apiPort, readOperatorToken, connectToConsul } from '../access/consul-api.js';
 import { startAgent } from './client-agent.js';
@@ -82,4 +74,10 @@ export const workload: Workload = {
     const { nodeId, version } = await (await connectToConsul(connection, node)).agentSelf(limits);
     return { nodeId, version };
   },
+};
+
+/** The clients of `--verify-writes`. */
+export const adoptedWorkload: AdoptedWorkload = {
+  hasCompareAndSet: true,
+  target: (node, connection) => consulTarget(node, () => connectToConsul(connection, node)),
 };

@@ -1,16 +1,18 @@
 import type { ServerPattern } from '@moult/service';
 import type { Creation } from './creation.js';
+import type { DescribedKeyValue } from './key-value.js';
 import type { DescribedOverrides } from './overrides.js';
 import type { DescribedWorkload } from './workload.js';
 
 /** A value that is compared with a field of a response. */
 export type Scalar = boolean | number | string;
 
-/** An HTTP request (`get`, `put` or `post`) to a member's API, or a command (`run`) on its instance. */
+/** An HTTP request (`get`, `put`, `post` or `delete`) to a member's API, or a command (`run`) on its instance. */
 export interface Call {
   readonly get?: string;
   readonly put?: string;
   readonly post?: string;
+  readonly delete?: string;
   readonly json?: unknown;
   readonly status?: readonly number[];
   readonly exit?: readonly number[];
@@ -174,4 +176,5 @@ export interface Description extends Readonly<
   readonly overrides?: readonly DescribedOverrides[];
   readonly create?: Creation;
   readonly workload?: DescribedWorkload;
+  readonly keyValue?: DescribedKeyValue;
 }

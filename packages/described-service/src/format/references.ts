@@ -2,6 +2,7 @@ import { errorMessage } from '@moult/rolling-upgrade/internal';
 import { creationProblems } from './creation-problems.js';
 import { type Call, changePoints, type Description, isPlain, proofs, sections } from './description.js';
 import { checkExpression } from './expression.js';
+import { keyValueProblems } from './key-value.js';
 import { overrideProblems } from './overrides.js';
 import { isPath } from './path.js';
 import { placeholdersIn, stringsIn } from './placeholders.js';
@@ -16,11 +17,11 @@ export interface Problem {
 
 /** The keys that hold a call, a condition, a value, a list and plain text. */
 const callPlace =
-  /^(((safeToStop(\.fromPeer)?|caughtUp|safeToUpgrade|progress|data|finalize)\.)?ask\.[^.]+|needs\.\d+\.(list|test)|(onlyCopies|overrides\.\d+)\.list|handOver|snapshot|marker\.\w+|finalize\.call|(before|after)\w+\.[^.]+(\.save|\.undo)?)$/;
+  /^(((safeToStop(\.fromPeer)?|caughtUp|safeToUpgrade|progress|data|finalize)\.)?ask\.[^.]+|needs\.\d+\.(list|test)|(onlyCopies|overrides\.\d+)\.list|handOver|snapshot|(marker|keyValue)\.\w+|finalize\.call|(before|after)\w+\.[^.]+(\.save|\.undo)?)$/;
 const conditionPlace =
   /^(healthy\.\d+|roles\..+|starting|finalize\.done|\w+(\.fromPeer)?\.checks\.\d+\.that)$/;
 const valuePlace =
-  /^(version|leader|position|member|same|(voters|members|directories|needs\.\d+\.items)\.\d+|(requires\.\d+|marker\.read|before\w+\.[^.]+\.save)\.value|\w+(\.fromPeer)?\.checks\.\d+\.show|finalize\.levels\..+|overrides\.\d+\.values|data\.summary|progress\.measures\.\d+\.(falls|rises))$/;
+  /^(version|leader|position|member|same|(voters|members|directories|needs\.\d+\.items)\.\d+|(requires\.\d+|(marker|keyValue)\.read|before\w+\.[^.]+\.save)\.value|\w+(\.fromPeer)?\.checks\.\d+\.show|finalize\.levels\..+|overrides\.\d+\.values|data\.summary|progress\.measures\.\d+\.(falls|rises))$/;
 const listPlace = /^(safeToStop\.downtime\.\d+|onlyCopies)\.items$/;
 const textPlace =
   /^((cautions|noQuorum)\.\d+|(requires|safeToStop\.downtime)\.\d+\.because|\w+(\.fromPeer)?\.checks\.\d+\.otherwise|overrides\.\d+\.(source|remedy)|progress\.measures\.\d+\.unit)$/;
@@ -45,6 +46,7 @@ export function referenceProblems(description: Description): readonly Problem[] 
       .flatMap(([at, text]) => problemsAt(at, textProblems(at, text, description))),
     ...creationProblems(description),
     ...workloadProblems(description),
+    ...keyValueProblems(description),
     ...overrideProblems(description),
     ...loginProblems(description),
     ...changeProblems(description),
@@ -89,8 +91,8 @@ function findCalls(value: unknown, at: readonly string[] = []): readonly [readon
 }
 
 function callProblems(call: Call, { programs = {} }: Description): readonly string[] {
-  const kinds = (['get', 'put', 'post', 'run'] as const).filter((kind) => kind in call);
-  if (kinds.length !== 1) return ['needs exactly one of get, put, post and run'];
+  const kinds = (['get', 'put', 'post', 'delete', 'run'] as const).filter((kind) => kind in call);
+  if (kinds.length !== 1) return ['needs exactly one of get, put, post, delete and run'];
   const foreign = (call.run === undefined ? ['program', 'input', 'exit'] : ['json', 'status']).filter(
     (key) => key in call,
   );
@@ -119,7 +121,7 @@ function textProblems(at: readonly string[], text: string, description: Descript
   if (listPlace.test(place)) return listProblems(text, variablesAt(at, description));
   if (!valuePlace.test(place)) return placeholderProblems(at, text, description);
   const isComplete =
-    at[0] === 'marker' ? isPath(text) : /^(voters|members)\.\d+\{address\}$/.test(place + text);
+    /^(marker|keyValue)\./.test(place) ? isPath(text) : /^(voters|members)\.\d+\{address\}$/.test(place + text);
   return isComplete ? [] : valueProblems(text, variablesAt(at, description));
 }
 
@@ -145,7 +147,7 @@ function variablesAt([key = '', inner]: readonly string[], description: Descript
 
 function variablesOfKey(key: string, description: Description): readonly string[] {
   if (key === 'needs') return ['list', 'answer'];
-  if (/^(marker|before|onlyCopies|overrides)/.test(key)) return ['answer'];
+  if (/^(marker|keyValue|before|onlyCopies|overrides)/.test(key)) return ['answer'];
   const section = [...sections, 'progress' as const].find((one) => one === key);
   const calls = Object.entries({ ...description.ask, ...(section && description[section]?.ask) });
   const names = calls.flatMap(([name, call]) => (key !== 'when' || isPlain(call) ? name : []));
@@ -215,6 +217,8 @@ const placeholdersByPlace: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^onlyCopies\.list\./, ['rejoiningAddress', 'rejoiningId']],
   [/^handOver\./, ['to']],
   [/^marker\.write\./, ['marker']],
+  [/^keyValue\.write\./, ['key', 'value']],
+  [/^keyValue\./, ['key']],
 ];
 
 function ownPlaceholders(place: string, { snapshot, member }: Description): readonly string[] {

@@ -17,6 +17,7 @@ import {
 } from './calls.js';
 import { creationSchema } from './creation.js';
 import { type Description, proofs } from './description.js';
+import { keyValueSchema } from './key-value.js';
 import { overridesSchema } from './overrides.js';
 import { companionSchema, serverSchema } from './server.js';
 import { condition, duration, durationUpTo, name, path, scalar, script, variable } from './values.js';
@@ -261,6 +262,7 @@ export const descriptionSchema: z.ZodType<Description> = z.strictObject({
     ),
   create: creationSchema.exactOptional().describe('How to build its image and create its clusters.'),
   workload: workloadSchema.exactOptional().describe('How a rehearsal writes keys and reads them back.'),
+  keyValue: keyValueSchema.exactOptional().describe('The requests of --verify-writes.'),
 });
 
 /** The JSON Schema of description files, for editors. */

@@ -214,10 +214,11 @@ export function callText(call: Call): string {
   return `${method} ${path}`;
 }
 
-function requestOf({ get, put, post }: Call): {
-  readonly method: 'GET' | 'POST' | 'PUT';
+function requestOf({ get, put, post, delete: deleted }: Call): {
+  readonly method: 'DELETE' | 'GET' | 'POST' | 'PUT';
   readonly path: string;
 } {
+  if (deleted !== undefined) return { method: 'DELETE', path: deleted };
   if (put !== undefined) return { method: 'PUT', path: put };
   return post === undefined ? { method: 'GET', path: get ?? '/' } : { method: 'POST', path: post };
 }

@@ -53,6 +53,7 @@ export const etcdAdoption: AdoptionSupport = {
     };
   },
   read: async (connection, node, key) => (await connectToEtcd(connection, node)).readKey(key, 'linearizable'),
+  workload: async () => (await import('../workload/index.js')).adoptedWorkload,
   health: async (connection) => {
     const clients = await Promise.all(connection.nodes.map((node) => connectToEtcd(connection, node)));
     const { members, reasons } = judge(await look(clients, { now: connection.now, hashes: 'no' }));

@@ -1,12 +1,6 @@
 import type { Transport } from '@moult/member-probe/internal';
 import { http2Transport, OpenStreams, startTls } from '@moult/member-probe/internal/workload';
-import {
-  type ClusterConnection,
-  type KvTarget,
-  smallWrites,
-  type Workload,
-  type WorkloadConnection,
-} from '@moult/service';
+import { type AdoptedWorkload, type ClusterConnection, type KvTarget, smallWrites, type Workload, type WorkloadConnection } from '@moult/service';
 import { clientPort, connectToEtcd } from '../access/reach.js';
 import { type EtcdClient, etcdClient } from '../client/client.js';
 import { createLazyLogin } from '../client/lazy-login.js';
@@ -85,4 +79,10 @@ export const workload: Workload = {
     const { memberId, version } = await (await connectToEtcd(connection, node)).status(limits);
     return { nodeId: memberId, version };
   },
+};
+
+/** The clients of `--verify-writes`. */
+export const adoptedWorkload: AdoptedWorkload = {
+  hasCompareAndSet: true,
+  target: (node, connection) => etcdTarget(node, () => connectToEtcd(connection, node)),
 };

@@ -9,4 +9,6 @@ export interface AdoptedSession {
   readonly opened: AdoptedConnection;
   /** The names of the state that the operator has accepted to lose, with `--accept-loss`. */
   readonly acceptedLosses?: readonly string[] | undefined;
+  /** Whether the command has `--verify-writes`. */
+  readonly verifiesWrites?: boolean | undefined;
 }

@@ -29,6 +29,7 @@ import { removeScript } from './restart-script.js';
 import { restoreLines, rollbackCautions } from './rollback-limits.js';
 import { findingLines, obstacleReasons } from './survey/finding.js';
 import { areAllNodesBack, suspendingBeforeStop, withGroupsSuspended } from './suspended-groups.js';
+import { findVerifiable } from './verify-writes.js';
 import { runRecordsOf } from './with-adopted-lease.js';
 
 const strategy = 'replace-root-volume';
@@ -107,6 +108,7 @@ export function adoptedDeployment(session: AdoptedSession): Deployment {
   };
   return {
     roleNames: opened.roleNames,
+    verifiable: findVerifiable(session),
     execute: async (run, plan, work) => {
       const acceptsLoss = (name: string): boolean => mayLose(name, plan, session.acceptedLosses);
       const ports = opened.ports(run, rulesForRun(opened, plan), plan.settings.memberMs, acceptsLoss);

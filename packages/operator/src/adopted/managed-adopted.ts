@@ -36,6 +36,8 @@ export interface AdoptedOptions {
   readonly serviceVersion?: string | undefined;
   /** False turns the write probe off. */
   readonly writes?: boolean | undefined;
+  /** Whether clients write during the run, and are checked for lost writes. */
+  readonly verifyWrites?: boolean | undefined;
   /** The names of the data that may be unavailable while a node is stopped. */
   readonly acceptDowntime?: readonly string[] | undefined;
   /** The names of the state that may be lost. */
@@ -48,8 +50,8 @@ export async function readManagedAdopted(
   open: () => Promise<AdoptedConnection>,
   options: AdoptedOptions = {},
 ): Promise<ManagedCluster> {
-  const acceptedLosses = options.acceptLoss;
-  const connect = memoize(async () => ({ account, cluster, acceptedLosses, opened: await open() }));
+  const { acceptLoss: acceptedLosses, verifyWrites: verifiesWrites } = options;
+  const connect = memoize(async () => ({ account, cluster, acceptedLosses, verifiesWrites, opened: await open() }));
   const { holder, say, hints, interrupts, now } = account;
   const frontend = account.frontend;
   // Only the wording depends on the service here, and `pause` must work even if it cannot be loaded.
@@ -84,7 +86,7 @@ export async function readManagedAdopted(
   // An adopted cluster's target is an image, not a release. Without --image, the unfinished run continues.
   const named = record === null || options.image === undefined ? undefined : (await wanted()).image.id;
   const isOtherImage = named !== undefined && named !== last.progress.plan?.image.id;
-  const { image: _, serviceVersion: __, ...ofAnyRun } = options;
+  const { image: _, serviceVersion: __, verifyWrites: ___, ...ofAnyRun } = options;
   const reread = (): Promise<ManagedCluster> => readManagedAdopted({ account, cluster }, open, ofAnyRun);
   return {
     runner,

@@ -65,6 +65,8 @@ export interface AdoptedConnection extends AsyncDisposable {
   readonly writer?: (node: string) => Promise<Pick<KeyValueClient, 'delete' | 'write'>>;
   /** The test writes for the plan with this hash, if the service has the capability `markerWrites`. */
   readonly markerWrites?: (plan: string) => MarkerWrites | undefined;
+  /** Loads the clients of `--verify-writes`. Undefined if the service has none. */
+  readonly workload?: AdoptableService['adoption']['workload'];
   /** Reads the certificates that the members present, once. */
   readonly certificates?: () => Promise<ShownCertificates>;
   /** SSH sessions to the cluster's instances. */
@@ -144,6 +146,7 @@ export async function openAdopted(account: Account, cluster: AdoptedCluster): Pr
     forward: (node, to) => reach.forward(node, to),
     ...(keyValue === undefined ? {} : { writer: keyValue }),
     markerWrites: (plan) => service.markerWrites?.(connection, plan),
+    workload: adoption.workload,
     sessions: sshPool,
     [Symbol.asyncDispose]: () => sshPool[Symbol.asyncDispose](),
   };

@@ -4,6 +4,7 @@ import type { Account } from './cluster/account.js';
 import type { AdoptedCluster } from './cluster/record.js';
 import { type AdoptedOptions, readManagedAdopted } from './managed-adopted.js';
 import { openAdopted } from './open-adopted.js';
+import { requireVerifiable } from './verify-writes.js';
 
 /** An adopted cluster's account and record. */
 export interface Adopted {
@@ -19,5 +20,6 @@ export async function withManagedAdopted<Value>(
 ): Promise<Value> {
   await using connections = new AsyncDisposableStack();
   const open = memoize(async () => connections.use(await openAdopted(account, cluster)));
+  if (options.verifyWrites === true) await requireVerifiable({ account, cluster, opened: await open() });
   return await work(await readManagedAdopted({ account, cluster }, open, options), open);
 }

@@ -89,6 +89,8 @@ export interface PlanOptions extends LossOptions, Pick<RolloutOptions, 'acceptDo
 
 /** The options of `apply`. */
 export interface ApplyOptions extends RolloutOptions, Pick<PlanOptions, 'acceptLoss' | 'rehearsal'> {
+  /** Whether clients write throughout the run, and a lost write fails the command. Only for adopted clusters. */
+  readonly verifyWrites?: boolean | undefined;
   /** The reason for upgrading without a rehearsal, which the journal records. */
   readonly skipRehearsal?: string | undefined;
   /** Whether to store a backup before any node is replaced. Default: only if `rollback` cannot undo the change. */
@@ -96,7 +98,7 @@ export interface ApplyOptions extends RolloutOptions, Pick<PlanOptions, 'acceptL
 }
 
 /** The options of `restart`. */
-export interface RestartOptions extends LossOptions, RolloutOptions, Pick<ApplyOptions, 'skipRehearsal'> {
+export interface RestartOptions extends LossOptions, RolloutOptions, Pick<ApplyOptions, 'skipRehearsal' | 'verifyWrites'> {
   readonly reboot?: boolean | undefined;
   /** The text of a script that runs on each node while its member is stopped. Only for adopted clusters. */
   readonly run?: string | undefined;

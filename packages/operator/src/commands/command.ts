@@ -10,7 +10,7 @@ import type {
 import type { SessionOptions } from '../provisioned/session/open-session.js';
 import type { Confirm } from '../rollout/confirm-write-loss.js';
 import type { AdmissionRows } from '../state/operation.js';
-import type { LossOptions, RolloutOptions } from './api.js';
+import type { ApplyOptions, LossOptions, RolloutOptions } from './api.js';
 
 /** How the command line names a cluster: `moult COMMAND ENV`, `RELEASE COMMAND`, or `moult cluster COMMAND NAME`. */
 export type Spelling = 'adopted' | 'defined' | 'release';
@@ -31,7 +31,7 @@ export interface OptionDeclaration {
 }
 
 /** The options of a request that every run obeys. */
-export type RunOptions = Omit<LossOptions & RolloutOptions, 'signal'>;
+export type RunOptions = Omit<LossOptions & RolloutOptions, 'signal'> & Pick<ApplyOptions, 'verifyWrites'>;
 
 /** The part of a command that help, completion and the parser need. Loading it loads no AWS client. */
 export interface Declaration extends StartTraits {

@@ -28,6 +28,7 @@ import { createAdoptedScope } from '../adopted/with-adopted-lease.js';
 import { assignCommand } from '../provisioned/session/admit-session.js';
 import { describeOperation } from '../state/describe-operation.js';
 import { admitCommand } from '../state/with-operation.js';
+import { verifyWritesOption } from './options.js';
 
 /** The caller of a command: the command line, a program or the rehearsal. */
 export interface Caller {
@@ -119,6 +120,7 @@ function openAndRun<Request extends RunOptions, Result>(
   { confirm, frontend }: Pick<Caller, 'confirm'> & { readonly frontend: Frontend },
 ): Promise<Result> {
   const { definition, variables, hints } = located;
+  checkVerifyWrites(command, request, located);
   const local = definition === null ? undefined : command.runOnDefinition?.(definition, request, frontend);
   if (local !== undefined) return local;
   const describe = ({ first: signal }: Interrupts) => ({
@@ -168,6 +170,18 @@ export async function admitAndRun<Request, Result>(
   if (restore !== undefined)
     session.say(`${describeOperation(restore)} To resume: ${session.hints.other('restore').text}`);
   return runProvisioned({ ...cluster, session }, request);
+}
+
+/** @throws {CommandFailed} if `--verify-writes` cannot apply to this command, cluster or request. */
+function checkVerifyWrites(command: Declaration, request: RunOptions, { kind }: LocatedCluster): void {
+  if (request.verifyWrites !== true) return;
+  if (!command.options.includes(verifyWritesOption))
+    throw CommandFailed.ofInput(`${command.name} has no option --verify-writes.`);
+  if (request.writes === false) throw CommandFailed.ofInput('--verify-writes cannot be combined with --no-writes.');
+  if (kind === 'adopted') return;
+  const because =
+    '--verify-writes is only for adopted clusters. For a cluster that Moult created, rehearse runs the same checks.';
+  throw CommandFailed.of('not-supported', 4, because);
 }
 
 function createAdoptedRefusal(command: Declaration, { definition, name }: LocatedAdopted): CommandFailed {

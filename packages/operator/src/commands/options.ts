@@ -15,6 +15,13 @@ export const noWritesOption: OptionDeclaration = {
   says: 'do not write a test key while nodes are replaced',
 };
 
+/** Runs a rehearsal's clients during a run. */
+export const verifyWritesOption: OptionDeclaration = {
+  flags: '--verify-writes',
+  says: 'write test keys throughout the run, and fail if one is lost; only for adopted clusters',
+  spellings: ['defined', 'adopted'],
+};
+
 /** Declines the backup that precedes a change by default. */
 export const noBackupOption: OptionDeclaration = {
   flags: '--no-backup',

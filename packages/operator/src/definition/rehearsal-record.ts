@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { digestOf, imageIdentity, type ResolvedCluster, resolvedSchema } from './resolved.js';
 import { readJsonFile, writeJsonFile } from './stored-json.js';
 import { ignoreFolder } from '@moult/aws/internal';
+import { type VerifiedUpgrade, verifiedUpgradeSchema } from './verified-upgrade.js';
 
 /** The cluster before or after a rehearsed change. */
 interface RehearsedSide {
@@ -91,7 +92,15 @@ export async function writeRehearsalRecord(
   return path;
 }
 
-/** Reads a record. Null if the file does not exist. */
+/** Reads a record of any version. Null if the file does not exist. */
+export async function readAnyRehearsalRecord(path: string): Promise<RehearsalRecord | VerifiedUpgrade | null> {
+  // The version is read first, because a union of both schemas would not name a damaged field.
+  const found = await readJsonFile(path, z.object({ version: z.unknown().optional() }), 'a rehearsal record', 2);
+  if (found?.version !== 2) return readRehearsalRecord(path);
+  return readJsonFile(path, verifiedUpgradeSchema, 'a rehearsal record', 2);
+}
+
+/** Reads a record that `rehearse` wrote. Null if the file does not exist. */
 export function readRehearsalRecord(path: string): Promise<RehearsalRecord | null> {
   return readJsonFile(path, schema, 'a rehearsal record');
 }

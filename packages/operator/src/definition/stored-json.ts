@@ -14,8 +14,9 @@ export async function readJsonFile<Value>(
   path: string,
   schema: z.ZodType<Value>,
   kind: string,
+  latestVersion = 1,
 ): Promise<Value | null> {
-  return (await parseJsonFile(path, schema, kind))?.value ?? null;
+  return (await parseJsonFile(path, schema, kind, latestVersion))?.value ?? null;
 }
 
 /** Like {@link readJsonFile}, but also returns the keys that the schema does not know. */
@@ -23,6 +24,7 @@ export async function parseJsonFile<Value>(
   path: string,
   schema: z.ZodType<Value>,
   kind: string,
+  latestVersion = 1,
 ): Promise<ParsedRecord<Value> | null> {
   const createError = (because: string): CommandFailed =>
     CommandFailed.ofInput(`${path} is not ${kind}: ${because}.`);
@@ -31,7 +33,7 @@ export async function parseJsonFile<Value>(
     throw createError(errorMessage(error));
   });
   if (text === null) return null;
-  const parsed = tryParseRecord(path, text, schema);
+  const parsed = tryParseRecord(path, text, schema, latestVersion);
   if (parsed.kind === 'damaged') throw createError(parsed.because);
   return parsed;
 }

@@ -27,6 +27,7 @@ import type { Situation } from './situation.js';
 import type { RejectedLogin } from './login-status.js';
 import type { OverrideReport } from './overrides.js';
 import type { CommandProcess } from '../messages/command-process.js';
+import type { VerifiableCluster } from './verify-writes/write-verification.js';
 
 /**
  * The interface that the commands use for provisioned and adopted clusters. It is read at the start of one command, and targets that
@@ -249,6 +250,8 @@ export interface Deployment {
   adviseOnNodes(seen: Observation): Promise<NodeAdvice>;
   /** Returns the lines of a node's log that explain a halt. Omit if the halt itself quotes all that is known. */
   quoteLog?(halt: Halt): Promise<readonly string[]>;
+  /** Absent if the cluster's writes cannot be verified. */
+  readonly verifiable?: VerifiableCluster | undefined;
   readonly report: ReportSource;
   readonly roleNames?: RoleNames;
 }

@@ -31,6 +31,7 @@ import { verifyConverged, verifyRestarted } from './verify-converged.js';
 import { sayDetails } from '../messages/say-details.js';
 import { nameRunAndTarget } from '../state/describe-operation.js';
 import type { OperationCommand } from '../state/operation.js';
+import { WriteVerification } from './verify-writes/write-verification.js';
 
 /** A plan to begin. */
 interface NewRollout {
@@ -140,11 +141,14 @@ async function runToEnd(
   const testWrites: TestWrites[] = [];
   const { onResult } = runner.frontend;
   const progress = { isMade: false };
+  const isResumed = rollout.before === null;
+  const verification = new WriteVerification(deployment.verifiable, { plan, isResumed, say: runner.say });
   const onEvent: typeof runner.onEvent = (event) => {
     if (event.kind === 'recorded') {
       progress.isMade = true;
       cacheEntry(records, run, event.entry);
     }
+    verification.follow(event);
     runner.onEvent?.(event);
   };
   const report = async (ended: CommandEnd, { after = null, advice = null }: Findings = {}): Promise<void> => {
@@ -153,16 +157,18 @@ async function runToEnd(
       read: async (from: number) =>
         adaptHalts(await readEntries(records, run), rollout.record, advice).slice(from),
     };
-    const reported = { ...rollout, journal, after, ended, testWrites };
+    const reported = { ...rollout, journal, after, ended, testWrites, verification };
     runner.say(await writeReport(deployment.report, reported, onResult));
+    await verification.announce();
   };
   try {
     const end = await executeRun(
       { ...runner, onEvent },
-      guardDeployment(cluster, deployment, rollout),
+      guardDeployment(cluster, deployment, rollout, verification),
       rollout,
       (writes) => void testWrites.push(writes),
     );
+    await verification.finish(end);
     onResult({ runs: [{ id: run, intent: plan.intent, release: plan.release, end }] });
     if (isRollbackDue(cluster, end)) {
       await report({ kind: 'code', code: 3 });
@@ -174,10 +180,12 @@ async function runToEnd(
     await report({ kind: 'code', code: stop === undefined ? 0 : stopCodes[stop.kind] }, findings);
     if (stop !== undefined) throw stop;
   } catch (error) {
+    await verification.finish();
     // A stop has been reported already.
     if (!(error instanceof CommandStopped)) await report({ kind: 'failed', says: errorMessage(error) });
     throw error;
   }
+  verification.requirePass();
 }
 
 /** Lets a run begin or continue only if its command is still admitted under the engine's lease. */
@@ -185,7 +193,12 @@ function guardDeployment(
   { scope }: AdmittedCluster,
   deployment: Deployment,
   { plannedAfter, recheck }: CurrentRollout,
+  verification: WriteVerification,
 ): Deployment {
+  const onLease = async (): Promise<void> => {
+    await recheck?.();
+    await verification.begin();
+  };
   return {
     ...deployment,
     execute: (run, plan, work) =>
@@ -193,7 +206,7 @@ function guardDeployment(
         const request = { ...scope.request, serviceVersion: plan.serviceVersion };
         return work({
           ...connections,
-          ports: { ...ports, lease: guardLease({ ...scope, request }, ports.lease, plannedAfter, recheck) },
+          ports: { ...ports, lease: guardLease({ ...scope, request }, ports.lease, plannedAfter, onLease) },
         });
       }),
   };

@@ -15,6 +15,7 @@ import { planCluster } from '../../rollout/plan.js';
 import { isOngoing } from '../../rollout/situation.js';
 import { upgradeCluster } from '../../rollout/upgrade.js';
 import type { Plan } from '@moult/rolling-upgrade/internal';
+import { findImageChange, type ImageChange } from '../../definition/verified-upgrade.js';
 import { decideAction } from '../../rollout/admit-action.js';
 import { versionStep } from '../../rollout/version-step.js';
 import { type DefinedCluster, requireAccount } from '../../locate/defined-cluster.js';
@@ -57,6 +58,7 @@ function adoptedChange(cluster: DefinedCluster, adopted: Adopted, managed: Manag
   const isResume = isOngoing(managed.situation) && managed.last.progress.plan?.image.id === image;
   // Only the plan shows which versions the nodes run.
   let irreversible: readonly string[] = [];
+  let images: ImageChange | null = null;
   return {
     cluster,
     say: account.say,
@@ -64,11 +66,13 @@ function adoptedChange(cluster: DefinedCluster, adopted: Adopted, managed: Manag
     basis: basisOf(managed.last),
     isResume,
     upgrade: isResume ? null : { from: null, to: definition, adopted: identityOf(adopted) },
+    findImageChange: () => images,
     readBackupNeed: () =>
       Promise.resolve({ isIrreversible: irreversible.length > 0, whyNoBackup: adoptedBackups }),
     plan: async () => {
       const planned = await planCluster(managed);
       const { roll } = planned.document as { readonly roll: Plan | null };
+      images = roll === null ? null : findImageChange(roll);
       const versions = new Set(roll?.moves.flatMap(({ was }) => was?.version ?? []));
       irreversible = [...versions].flatMap((from) => versionStep(from, definition.service.version, service));
       for (const step of irreversible) account.say(cautionLine(step));

@@ -1,6 +1,6 @@
 import type { ApplyOptions } from './plan-and-apply.js';
 import type { Command, RunOptions } from '../command.js';
-import { noBackupOption, rehearsalOption, rolloutOptions, yesOption, longChange } from '../options.js';
+import { longChange, noBackupOption, rehearsalOption, rolloutOptions, verifyWritesOption, yesOption } from '../options.js';
 
 /** The request of `apply`. */
 export type CommandRequest = Omit<ApplyOptions, 'confirm'> & RunOptions;
@@ -28,6 +28,7 @@ export const applyCommand: Command<CommandRequest> = {
     { flags: '--backup', says: 'store a backup first even if rollback can undo the change' },
     noBackupOption,
     ...rolloutOptions,
+    verifyWritesOption,
   ],
   ...longChange,
   scope: 'whole',

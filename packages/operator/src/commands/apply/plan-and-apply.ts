@@ -1,6 +1,7 @@
 import { CommandFailed } from '@moult/service';
 import type { RehearsedChange } from '../../definition/rehearsal-record.js';
 import { digestOf } from '../../definition/resolved.js';
+import type { ImageChange } from '../../definition/verified-upgrade.js';
 import { createDecline } from '../../messages/outcome.js';
 import {
   announceBackup,
@@ -12,7 +13,7 @@ import {
 import type { Confirm } from '../../rollout/confirm-write-loss.js';
 import type { PlanResult } from '../../rollout/plan.js';
 import type { DefinedCluster } from '../../locate/defined-cluster.js';
-import { type RehearsalStatus, findRehearsalStatus, type unknownStart } from './rehearsal-gate.js';
+import { findRehearsalStatus, findVerifiedStatus, type RehearsalStatus, type unknownStart } from './rehearsal-gate.js';
 import { ignoreMovedSsh, type PlanBasis, readSavedPlan, refuseStalePlan, savePlan } from './saved-plan.js';
 
 /** The change from the definition that an environment runs to that of the working tree. Provisioned and adopted clusters implement it. */
@@ -31,6 +32,8 @@ export interface Change {
   admit?(): Promise<void>;
   /** Prints the plan, and changes nothing. */
   plan(): Promise<PlanResult>;
+  /** The images and versions that `plan` has found, if another cluster's verified upgrade can count as the rehearsal. */
+  findImageChange?(): ImageChange | null;
   /** Reads whether a backup must precede the change. Call it after `plan`, which refuses a change that is impossible. */
   readBackupNeed(): Promise<BackupNeed>;
   /** Makes the change. Before it changes anything, it must call `verify` with the plan's current inputs, which refuses a stale plan. */
@@ -75,7 +78,7 @@ export async function planChange(change: Change, { out, rehearsal }: PlanOptions
   const status = await readRehearsalStatus(change, rehearsal);
   const plan = await change.plan();
   if (plan.hasChanges) {
-    sayStatus(change, status);
+    sayStatus(change, await considerVerifiedUpgrade(change, status, rehearsal));
     announceBackup(change.say, chooseBackup(await change.readBackupNeed(), undefined));
   }
   if (out !== undefined) {
@@ -103,7 +106,8 @@ export async function applyChange(change: Change, options: ApplyOptions): Promis
   const status = await readRehearsalStatus(change, options.rehearsal);
   if (isResume) say('an unfinished run is applying this definition, and will be resumed');
   else if (!(await change.plan()).hasChanges) return change.finish();
-  const override = admit(change, status, options.skipRehearsal);
+  const evidence = await considerVerifiedUpgrade(change, status, options.rehearsal);
+  const override = admit(change, evidence, options.skipRehearsal);
   const need = await change.readBackupNeed();
   const choice = chooseBackup(need, options.backup);
   announceBackup(say, choice);
@@ -138,6 +142,18 @@ function readRehearsalStatus(
   file: string | undefined,
 ): Promise<RehearsalStatus | null> {
   return upgrade === null ? Promise.resolve(null) : findRehearsalStatus(upgrade, { service, home, file });
+}
+
+/** Call it after `plan`, which observes the images and versions that the nodes run. */
+async function considerVerifiedUpgrade(
+  change: Change,
+  status: RehearsalStatus | null,
+  file: string | undefined,
+): Promise<RehearsalStatus | null> {
+  const images = change.findImageChange?.() ?? null;
+  if (images === null || status?.kind !== 'not-rehearsed') return status;
+  const { service, home } = change.cluster;
+  return (await findVerifiedStatus(images, { service, home, file })) ?? status;
 }
 
 function sayStatus({ say, cluster }: Change, status: RehearsalStatus | null): void {

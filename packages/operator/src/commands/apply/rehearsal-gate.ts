@@ -1,11 +1,7 @@
 import { CommandFailed, type ServiceDefinition } from '@moult/service';
-import {
-  readRehearsalRecord,
-  recordObjections,
-  type RehearsedChange,
-  rehearsalPath,
-} from '../../definition/rehearsal-record.js';
+import { readAnyRehearsalRecord, recordObjections, rehearsalPath, type RehearsedChange } from '../../definition/rehearsal-record.js';
 import { moultBuild } from '../../definition/moult-build.js';
+import { type ImageChange, listUpgradeObjections, verifiedUpgradePath } from '../../definition/verified-upgrade.js';
 import { emptyObservation } from '../../rollout/members.js';
 
 /** Whether a change was rehearsed. */
@@ -46,10 +42,14 @@ export async function findRehearsalStatus(
     ];
     return { kind: 'not-rehearsed', because };
   }
-  const record = await readRehearsalRecord(file ?? rehearsalPath(home, change));
+  const record = await readAnyRehearsalRecord(file ?? rehearsalPath(home, change));
   if (record === null) {
     if (file !== undefined) throw CommandFailed.ofInput(`There is no rehearsal record ${file}.`);
     return { kind: 'not-rehearsed', because: ['There is no record of a passed rehearsal of this change.'] };
+  }
+  if (record.version === 2) {
+    const because = ['The record counts only for an adopted cluster whose nodes run one image and version.'];
+    return { kind: 'not-rehearsed', because };
   }
   const because = [
     ...recordObjections(record, change, moultBuild()),
@@ -61,6 +61,20 @@ export async function findRehearsalStatus(
   const finalized = record.finalized === undefined ? '' : `, finalized to ${record.finalized}`;
   const passed = `rehearsal: passed ${record.passed} (${record.scenario}, ${record.cloud} cloud${finalized})`;
   return { kind: 'rehearsed', lines: [passed, ...record.substitutions.map((one) => `  ${one}`)] };
+}
+
+/** Looks for the record of an upgrade with `--verify-writes` that made the same change. Null if there is no such record. */
+export async function findVerifiedStatus(
+  change: ImageChange,
+  { service, home, file }: RecordSearch,
+): Promise<RehearsalStatus | null> {
+  const record = await readAnyRehearsalRecord(file ?? verifiedUpgradePath(home, change));
+  if (record?.version !== 2) return null;
+  const running = { moult: moultBuild(), descriptionDigest: findDescriptionDigest(service) };
+  const because = listUpgradeObjections(record, change, running);
+  if (because.length > 0) return { kind: 'not-rehearsed', because };
+  const passed = `rehearsal: passed ${record.passed} (verified upgrade of ${record.adopted}, ${record.cloud} cloud)`;
+  return { kind: 'rehearsed', lines: [passed] };
 }
 
 /** Safety rule: no record counts for a service whose rehearsals write nothing. */

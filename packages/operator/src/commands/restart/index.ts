@@ -1,5 +1,5 @@
 import type { Command, RunOptions } from '../command.js';
-import { longChange, rolloutOptions, yesOption } from '../options.js';
+import { longChange, rolloutOptions, verifyWritesOption, yesOption } from '../options.js';
 
 /** The request of `restart`. */
 export interface CommandRequest extends RunOptions {
@@ -43,6 +43,7 @@ export const restartCommand: Command<CommandRequest> = {
     },
     yesOption,
     ...rolloutOptions,
+    verifyWritesOption,
   ],
   ...longChange,
   checks: 'required',

@@ -47,6 +47,7 @@ export async function runProvisioned(
 export function runAdopted(adopted: OpenAdopted, request: CommandRequest): Promise<void> {
   const { account, cluster, confirm } = adopted;
   const { nodes = [], reboot, serviceVersion, skipRehearsal, acceptLoss: acceptedLosses } = request;
+  const verifiesWrites = request.verifyWrites;
   // With a carriage return, the first line would name an interpreter that does not exist.
   const script = request.run?.replaceAll('\r\n', '\n');
   const options = {
@@ -56,6 +57,6 @@ export function runAdopted(adopted: OpenAdopted, request: CommandRequest): Promi
   };
   const asked = { nodes, options, script, serviceVersion, skipRehearsal, confirm };
   return withManagedAdopted(adopted, request, async (managed, open) =>
-    restartAdopted(managed, { account, cluster, acceptedLosses, opened: await open() }, asked),
+    restartAdopted(managed, { account, cluster, acceptedLosses, verifiesWrites, opened: await open() }, asked),
   );
 }

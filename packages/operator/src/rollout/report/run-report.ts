@@ -21,11 +21,13 @@ export interface RunReportInput extends Pick<ReportParts, 'images' | 'environmen
   /** The changes of the applied Terraform plans; null if they were not recorded. */
   readonly terraform: readonly TerraformChange[] | null;
   readonly ended: CommandEnd;
+  /** The findings of `--verify-writes`. */
+  readonly clients?: Pick<ReportParts, 'checks' | 'traffic'> | undefined;
 }
 
-/** Builds the report of a run on a live cluster, where Moult generates no traffic and takes no samples. Pure. */
+/** Builds the report of a run on a live cluster, where Moult takes no samples of the quorum. Pure. */
 export function runReport(seen: RunReportInput): RunReport {
-  const { plan, nodesAfter, entries } = seen;
+  const { plan, nodesAfter, entries, clients = { traffic: null, checks: [] } } = seen;
   const before = seen.nodesBefore ?? nodesPlanned(plan);
   return reportOf({
     run: seen.run,
@@ -36,14 +38,14 @@ export function runReport(seen: RunReportInput): RunReport {
     terraform: seen.terraform,
     environment: seen.environment,
     faults: [],
-    traffic: null,
+    traffic: clients.traffic,
     quorum: null,
     nodes: plan.nodes.map(({ name: node }) => ({
       node,
       before: before.get(node) ?? null,
       after: nodesAfter?.get(node) ?? null,
     })),
-    checks: isDone(entries) ? [provedCheck(seen.ended)] : [],
+    checks: [...clients.checks, ...(isDone(entries) ? [provedCheck(seen.ended)] : [])],
   });
 }
 

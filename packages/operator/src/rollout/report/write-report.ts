@@ -21,6 +21,7 @@ import {
   type Plan,
   replay,
 } from '@moult/rolling-upgrade/internal';
+import type { WriteVerification } from '../verify-writes/write-verification.js';
 import { withAppliedChanges } from './applied-changes.js';
 import { describeImageFacts } from './image-facts.js';
 import { extractImages, extractNodes } from './observed-nodes.js';
@@ -54,6 +55,7 @@ export interface ReportedRun {
   readonly record: Pick<RunRecord, 'from' | 'keepsImage'>;
   /** The test writes of this command. */
   readonly testWrites: readonly TestWrites[];
+  readonly verification?: Pick<WriteVerification, 'judge' | 'saveHistory'>;
 }
 
 /**
@@ -71,6 +73,7 @@ export async function writeReport(
     const earlier = run.before === null ? await readEarlierInitialState(file) : null;
     const report = await buildReport(source, run, earlier ?? (await readRunBefore(source, run)));
     await mkdir(folder, { recursive: true });
+    await run.verification?.saveHistory(folder, report);
     await writeFile(file, printReport(report));
     await writeFile(page, renderHtml(report));
     onResult({ reports: [{ run: run.run, json: file, html: page }] });
@@ -121,7 +124,7 @@ function wasAppliedEarlier({ applied }: ReportSource, plan: Plan, { cloud }: Obs
 
 async function buildReport(
   source: ReportSource,
-  { run, plan, journal, after, ended, testWrites }: ReportedRun,
+  { run, plan, journal, after, ended, testWrites, verification }: ReportedRun,
   start: RunBefore,
 ): Promise<RunReport> {
   const seen = after ?? (await source.observe().catch(() => null));
@@ -144,6 +147,7 @@ async function buildReport(
     nodesAfter: seen === null ? null : extractNodes(plan.nodes, seen),
     images: { from: start.image, to: await describeImage(source.ec2, plan.image) },
     environment: await source.environment(),
+    clients: verification?.judge(entries),
   });
   return { ...report, observed: { images, testWrites: [...start.testWrites, ...testWrites] } };
 }

@@ -49,7 +49,7 @@ export async function readBack(
       const own = await waitUntilCaughtUp(target, key, { version: cluster.result.version, end, limits });
       if (own.kind !== 'ok') return unreadable(target, key, own.because);
       const { value, version } = own.result;
-      if (value !== null) members.get(target.member)?.set(key, { value, index: version });
+      if (value !== null) members.get(target.member)?.set(key, toHeld(value, version));
     }
   }
   return { kind: 'read', members };
@@ -57,7 +57,12 @@ export async function readBack(
 
 interface Held {
   readonly value: string;
-  readonly index: number;
+  readonly index?: number;
+}
+
+/** A store without revisions reports 0 for every value, which must not read as two values at one index. */
+function toHeld(value: string, version: number): Held {
+  return version === 0 ? { value } : { value, index: version };
 }
 
 function unreadable({ member }: KvTarget, key: string, because: string): ReadBack {

@@ -6,6 +6,8 @@ export interface TrafficSettings {
   readonly keys: number;
   /** Every write has a key of its own, and none is a compare-and-set. For a service that is not linearizable. */
   readonly writesOnce?: boolean;
+  /** False for a service that has no compare-and-set. */
+  readonly hasCompareAndSet?: boolean;
   /** The number of clients that avoid members being replaced, and of clients that use every member. */
   readonly clients: { readonly inPlace: number; readonly all: number };
   /** Interval between writes, across all clients. */
@@ -81,15 +83,21 @@ export function buildSlot(settings: TrafficSettings, track: 'read' | 'write', nu
     : Math.floor(scatter(settings.seed + (track === 'read' ? 1 : 0), number) * settings.keys);
   // Choose the kind of write by the number of full rounds through all clients, so that every client does every kind.
   const turn = Math.floor(number / clients.length);
-  const kind = track === 'write' && !isOnce && turn % casEvery === casEvery - 1 ? 'compare-and-set' : track;
+  const mayCompare = track === 'write' && !isOnce && settings.hasCompareAndSet !== false;
+  const kind = mayCompare && turn % casEvery === casEvery - 1 ? 'compare-and-set' : track;
   return {
     number,
     turn,
     kind,
     client,
-    key: `${settings.prefix}${String(key).padStart(3, '0')}`,
+    key: formatKey(settings.prefix, key),
     value: `${client.name}/${String(number)}`,
   };
+}
+
+/** The name of the n-th key below a prefix. */
+export function formatKey(prefix: string, number: number): string {
+  return `${prefix}${String(number).padStart(3, '0')}`;
 }
 
 /** Hashes two numbers to [0, 1) with the finalizer of MurmurHash3 (public domain). */

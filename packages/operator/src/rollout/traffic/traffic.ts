@@ -7,6 +7,7 @@ import { type GroupName, type Slot, buildSlot, type TrafficSettings } from './sl
 /** The dependencies of the traffic generator. */
 export interface TrafficParts {
   readonly clock: TrafficClock;
+  /** The members' clients. The property is read before every operation, so a getter can follow members that come and go. */
   readonly targets: readonly KvTarget[];
   /** Returns the members that are not being replaced. It is called before every operation. */
   readonly inPlace: () => readonly string[];

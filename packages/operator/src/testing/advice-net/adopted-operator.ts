@@ -26,7 +26,7 @@ import { createTestFrontend } from '../test-frontend.js';
 const request = { because: 'advice', writes: false };
 
 const commands: Readonly<Record<string, (caller: Caller, more: object) => Promise<Execution<unknown>>>> = {
-  upgrade: (caller) => execute(upgradeCommand, { ...request, image: 'ami-2', serviceVersion: '2' }, caller),
+  upgrade: (caller, more) => execute(upgradeCommand, { ...request, image: 'ami-2', serviceVersion: '2', ...more }, caller),
   restart: (caller, more) => execute(restartCommand, { ...request, ...more }, caller),
   rollback: (caller) => execute(rollbackCommand, request, caller),
   pause: (caller) => execute(pauseCommand, request, caller),
@@ -77,7 +77,7 @@ export class AdoptedOperator {
     return true;
   }
 
-  /** Runs a command line without the program and the cluster's name. `more` are the options of a restart. */
+  /** Runs a command line without the program and the cluster's name. `more` are the options of an upgrade or a restart. */
   async run(line: string, more: object = {}): Promise<CommandEnd> {
     const command = commands[line.split(' ')[0] ?? ''];
     if (command === undefined) throw new Error(`unexpected command: ${line}`);

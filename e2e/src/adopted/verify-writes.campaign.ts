@@ -34,11 +34,19 @@ async function adoptEtcd(owner: OwnersCluster, name: string): Promise<void> {
 }
 
 async function listEtcdKeys(owner: OwnersCluster): Promise<readonly string[]> {
-  return (await owner.onNodes(`etcdctl get --prefix --keys-only ${prefix}`, ['etcd-a'])).split('\n').filter(Boolean);
+  return (await owner.onNodes(`etcdctl get --prefix --keys-only ${prefix}`, ['etcd-a']))
+    .split('\n')
+    .filter(Boolean);
 }
 
 test("etcd: staging's verified upgrade is production's rehearsal, and a planted lost write fails", async () => {
-  await using cloud = await openCloud({ cloud: 'local', latency: 'fast', seed: 24, region: 'us-east-1', say });
+  await using cloud = await openCloud({
+    cloud: 'local',
+    latency: 'fast',
+    seed: 24,
+    region: 'us-east-1',
+    say,
+  });
   let record: string;
   {
     await using staging = await OwnersCluster.make('etcd', say, cloud);
@@ -87,8 +95,13 @@ test('Consul: a token without write permission is refused, and a resume deletes 
   const restart = 'cluster restart kv --yes --verify-writes';
 
   await call('PUT', 'acl/policy', { Name: 'reader', Rules: 'key_prefix "" { policy = "read" }' });
-  const token = z.object({ SecretID: z.string() }).parse(await call('PUT', 'acl/token', { Policies: [{ Name: 'reader' }] }));
-  expectReason(await createMoult(owner, { CONSUL_HTTP_TOKEN: token.SecretID })(restart, 4), 'test-write-refused');
+  const token = z
+    .object({ SecretID: z.string() })
+    .parse(await call('PUT', 'acl/token', { Policies: [{ Name: 'reader' }] }));
+  expectReason(
+    await createMoult(owner, { CONSUL_HTTP_TOKEN: token.SecretID })(restart, 4),
+    'test-write-refused',
+  );
 
   expectPass(await moult(restart));
   expect(await listKeys()).toEqual([`${prefix}mine`]);

@@ -64,6 +64,7 @@ import { volumeInvariants } from './data/volumes.js';
 import { drillInvariants } from './data/drill.js';
 import { monitoringInvariants } from './data/monitoring.js';
 import { restartInvariants } from './data/restarts.js';
+import { verifiedWriteInvariants } from './data/verified-writes.js';
 import { workloadInvariants } from './data/workloads.js';
 import { checkPointRules } from './engine/check-point-rules.js';
 import { checkResultRules } from './engine/check-result-rules.js';
@@ -161,6 +162,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...indexOrderInvariants,
   ...logicalSlotInvariants,
   ...onlyCopyInvariants,
+  ...verifiedWriteInvariants,
   ...consulAgentInvariants,
   ...prunedImageInvariants,
   ...imageInvariants,

@@ -5,7 +5,16 @@ import {
   requireResult,
   startTls,
 } from '@moult/member-probe/internal/workload';
-import { type AdoptedWorkload, buildSmallWrite, type ClusterConnection, type KvTarget, type LoadWriter, smallWrites, type Workload, type WorkloadConnection } from '@moult/service';
+import {
+  type AdoptedWorkload,
+  buildSmallWrite,
+  type ClusterConnection,
+  type KvTarget,
+  type LoadWriter,
+  smallWrites,
+  type Workload,
+  type WorkloadConnection,
+} from '@moult/service';
 import { consulClient } from '../client/client.js';
 import { apiPort, readOperatorToken, connectToConsul } from '../access/consul-api.js';
 import { startAgent } from './client-agent.js';

@@ -53,8 +53,10 @@ export const programSchema: z.ZodType<Program> = z
   })
   .refine(({ run, script }) => (run ?? script) !== undefined, 'needs run or script');
 
-const change = query.extend({ put: url.exactOptional().describe('Sends PUT to this path of the API.'),
- delete: url.exactOptional().describe('Sends DELETE to this path of the API.') });
+const change = query.extend({
+  put: url.exactOptional().describe('Sends PUT to this path of the API.'),
+  delete: url.exactOptional().describe('Sends DELETE to this path of the API.'),
+});
 
 const when = condition.exactOptional().describe('The call goes only to members for which this holds.');
 const routing = { shared: z.boolean().exactOptional().describe('Sends the call once, to any member.'), when };

@@ -120,8 +120,9 @@ function textProblems(at: readonly string[], text: string, description: Descript
   if (textPlace.test(place)) return [];
   if (listPlace.test(place)) return listProblems(text, variablesAt(at, description));
   if (!valuePlace.test(place)) return placeholderProblems(at, text, description);
-  const isComplete =
-    /^(marker|keyValue)\./.test(place) ? isPath(text) : /^(voters|members)\.\d+\{address\}$/.test(place + text);
+  const isComplete = /^(marker|keyValue)\./.test(place)
+    ? isPath(text)
+    : /^(voters|members)\.\d+\{address\}$/.test(place + text);
   return isComplete ? [] : valueProblems(text, variablesAt(at, description));
 }
 

@@ -36,7 +36,9 @@ async function openTarget(status?: number) {
     now: Date.now,
     forward: () => Promise.resolve(dial),
     secrets: () => Promise.resolve(new Map()),
-    adopted: { endpoint: () => Promise.resolve({ address: { scheme: 'http', host: '127.0.0.1', port }, dial }) },
+    adopted: {
+      endpoint: () => Promise.resolve({ address: { scheme: 'http', host: '127.0.0.1', port }, dial }),
+    },
   };
   const workload = await describedService(described({ keyValue })).adoption?.workload?.();
   if (workload === undefined) throw new Error('the description has no workload');

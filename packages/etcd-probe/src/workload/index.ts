@@ -1,6 +1,13 @@
 import type { Transport } from '@moult/member-probe/internal';
 import { http2Transport, OpenStreams, startTls } from '@moult/member-probe/internal/workload';
-import { type AdoptedWorkload, type ClusterConnection, type KvTarget, smallWrites, type Workload, type WorkloadConnection } from '@moult/service';
+import {
+  type AdoptedWorkload,
+  type ClusterConnection,
+  type KvTarget,
+  smallWrites,
+  type Workload,
+  type WorkloadConnection,
+} from '@moult/service';
 import { clientPort, connectToEtcd } from '../access/reach.js';
 import { type EtcdClient, etcdClient } from '../client/client.js';
 import { createLazyLogin } from '../client/lazy-login.js';

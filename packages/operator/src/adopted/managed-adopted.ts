@@ -51,7 +51,13 @@ export async function readManagedAdopted(
   options: AdoptedOptions = {},
 ): Promise<ManagedCluster> {
   const { acceptLoss: acceptedLosses, verifyWrites: verifiesWrites } = options;
-  const connect = memoize(async () => ({ account, cluster, acceptedLosses, verifiesWrites, opened: await open() }));
+  const connect = memoize(async () => ({
+    account,
+    cluster,
+    acceptedLosses,
+    verifiesWrites,
+    opened: await open(),
+  }));
   const { holder, say, hints, interrupts, now } = account;
   const frontend = account.frontend;
   // Only the wording depends on the service here, and `pause` must work even if it cannot be loaded.

@@ -3,7 +3,11 @@ import type { RunReport } from '@moult/report/internal';
 import type { Plan } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { moultBuild } from '../definition/moult-build.js';
-import { findImageChange, removeVerifiedUpgrade, writeVerifiedUpgrade } from '../definition/verified-upgrade.js';
+import {
+  findImageChange,
+  removeVerifiedUpgrade,
+  writeVerifiedUpgrade,
+} from '../definition/verified-upgrade.js';
 import { requireTestWrites, type VerifiableCluster } from '../rollout/verify-writes/write-verification.js';
 import type { AdoptedSession } from './adopted-session.js';
 

@@ -98,7 +98,8 @@ export interface ApplyOptions extends RolloutOptions, Pick<PlanOptions, 'acceptL
 }
 
 /** The options of `restart`. */
-export interface RestartOptions extends LossOptions, RolloutOptions, Pick<ApplyOptions, 'skipRehearsal' | 'verifyWrites'> {
+export interface RestartOptions
+  extends LossOptions, RolloutOptions, Pick<ApplyOptions, 'skipRehearsal' | 'verifyWrites'> {
   readonly reboot?: boolean | undefined;
   /** The text of a script that runs on each node while its member is stopped. Only for adopted clusters. */
   readonly run?: string | undefined;

@@ -177,7 +177,8 @@ function checkVerifyWrites(command: Declaration, request: RunOptions, { kind }: 
   if (request.verifyWrites !== true) return;
   if (!command.options.includes(verifyWritesOption))
     throw CommandFailed.ofInput(`${command.name} has no option --verify-writes.`);
-  if (request.writes === false) throw CommandFailed.ofInput('--verify-writes cannot be combined with --no-writes.');
+  if (request.writes === false)
+    throw CommandFailed.ofInput('--verify-writes cannot be combined with --no-writes.');
   if (kind === 'adopted') return;
   const because =
     '--verify-writes is only for adopted clusters. For a cluster that Moult created, rehearse runs the same checks.';

@@ -55,9 +55,14 @@ async function createCluster(hasCompareAndSet = true) {
     store,
     home,
     listKeys: () => [...store.values.keys()],
-    listRecords: () => (existsSync(records) ? readdirSync(records).filter((file) => file.endsWith('.json')) : []),
+    listRecords: () =>
+      existsSync(records) ? readdirSync(records).filter((file) => file.endsWith('.json')) : [],
     /** Calls `act` whenever the run has proved a node. */
-    afterProof: (act: () => unknown) => (operator.onStep = (step) => void (step === 'prove' && act())),
+    afterProof: (act: () => unknown) => {
+      operator.onStep = (step) => {
+        if (step === 'prove') act();
+      };
+    },
   };
 }
 
@@ -161,8 +166,10 @@ test('a service without clients, a created cluster and --no-writes refuse the op
   const operator = await AdoptedOperator.create();
   expect(await operator.run('upgrade', verified)).toMatchObject({ exitCode: 4, reasons: ['not-supported'] });
   expect((await operator.run('upgrade', { ...verified, writes: false })).reasons).toEqual(['invalid-input']);
-  await expect(execute(restartCommand, verified, callDefined(new SimulatedOperator()))).rejects.toMatchObject({
-    exitCode: 4,
-    reasons: ['not-supported'],
-  });
+  await expect(execute(restartCommand, verified, callDefined(new SimulatedOperator()))).rejects.toMatchObject(
+    {
+      exitCode: 4,
+      reasons: ['not-supported'],
+    },
+  );
 });

@@ -93,9 +93,16 @@ export async function writeRehearsalRecord(
 }
 
 /** Reads a record of any version. Null if the file does not exist. */
-export async function readAnyRehearsalRecord(path: string): Promise<RehearsalRecord | VerifiedUpgrade | null> {
+export async function readAnyRehearsalRecord(
+  path: string,
+): Promise<RehearsalRecord | VerifiedUpgrade | null> {
   // The version is read first, because a union of both schemas would not name a damaged field.
-  const found = await readJsonFile(path, z.object({ version: z.unknown().optional() }), 'a rehearsal record', 2);
+  const found = await readJsonFile(
+    path,
+    z.object({ version: z.unknown().optional() }),
+    'a rehearsal record',
+    2,
+  );
   if (found?.version !== 2) return readRehearsalRecord(path);
   return readJsonFile(path, verifiedUpgradeSchema, 'a rehearsal record', 2);
 }

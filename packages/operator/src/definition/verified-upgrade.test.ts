@@ -6,7 +6,13 @@ const old = { was: { image: 'ami-1', version: '1' } };
 
 function findChange(changes: object) {
   const target = { image: { id: 'ami-2' }, serviceVersion: '2', service: { name: 'kv' } };
-  const plan = { ...target, intent: 'upgrade', strategy: 'replace-root-volume', moves: [old, old], ...changes };
+  const plan = {
+    ...target,
+    intent: 'upgrade',
+    strategy: 'replace-root-volume',
+    moves: [old, old],
+    ...changes,
+  };
   return findImageChange(plan as unknown as Plan);
 }
 

@@ -1,5 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { defaultTraffic, processClock as clock, Traffic, type TrafficRecord } from '@moult/operator/internal/traffic';
+import {
+  defaultTraffic,
+  processClock as clock,
+  Traffic,
+  type TrafficRecord,
+} from '@moult/operator/internal/traffic';
 import type { Answer, QuorumProbe, ScriptedWorkload, Workload, WorkloadConnection } from '@moult/service';
 import type { LiveWatch } from '../watch/live-status.js';
 import { createScriptRunner } from './create-script-runner.js';

@@ -1,5 +1,13 @@
 import { endLines, figureLine } from '@moult/operator/internal/traffic';
-import { copyDurations, hasTerms, headlineOf, type RunReport, splitAbsences, stepColumns, summarizeStep } from '@moult/report/internal';
+import {
+  copyDurations,
+  hasTerms,
+  headlineOf,
+  type RunReport,
+  splitAbsences,
+  stepColumns,
+  summarizeStep,
+} from '@moult/report/internal';
 import { secondsText, spanText } from '@moult/rolling-upgrade/internal';
 import type { JudgedOutcome } from '../report/outcome-schema.js';
 import type { DrilledResult, JudgedResult } from '../report/result.js';

@@ -1,6 +1,13 @@
 import type { ApplyOptions } from './plan-and-apply.js';
 import type { Command, RunOptions } from '../command.js';
-import { longChange, noBackupOption, rehearsalOption, rolloutOptions, verifyWritesOption, yesOption } from '../options.js';
+import {
+  longChange,
+  noBackupOption,
+  rehearsalOption,
+  rolloutOptions,
+  verifyWritesOption,
+  yesOption,
+} from '../options.js';
 
 /** The request of `apply`. */
 export type CommandRequest = Omit<ApplyOptions, 'confirm'> & RunOptions;

@@ -13,7 +13,12 @@ import {
 import type { Confirm } from '../../rollout/confirm-write-loss.js';
 import type { PlanResult } from '../../rollout/plan.js';
 import type { DefinedCluster } from '../../locate/defined-cluster.js';
-import { findRehearsalStatus, findVerifiedStatus, type RehearsalStatus, type unknownStart } from './rehearsal-gate.js';
+import {
+  findRehearsalStatus,
+  findVerifiedStatus,
+  type RehearsalStatus,
+  type unknownStart,
+} from './rehearsal-gate.js';
 import { ignoreMovedSsh, type PlanBasis, readSavedPlan, refuseStalePlan, savePlan } from './saved-plan.js';
 
 /** The change from the definition that an environment runs to that of the working tree. Provisioned and adopted clusters implement it. */

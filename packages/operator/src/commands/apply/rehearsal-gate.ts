@@ -1,7 +1,16 @@
 import { CommandFailed, type ServiceDefinition } from '@moult/service';
-import { readAnyRehearsalRecord, recordObjections, rehearsalPath, type RehearsedChange } from '../../definition/rehearsal-record.js';
+import {
+  readAnyRehearsalRecord,
+  recordObjections,
+  rehearsalPath,
+  type RehearsedChange,
+} from '../../definition/rehearsal-record.js';
 import { moultBuild } from '../../definition/moult-build.js';
-import { type ImageChange, listUpgradeObjections, verifiedUpgradePath } from '../../definition/verified-upgrade.js';
+import {
+  type ImageChange,
+  listUpgradeObjections,
+  verifiedUpgradePath,
+} from '../../definition/verified-upgrade.js';
 import { emptyObservation } from '../../rollout/members.js';
 
 /** Whether a change was rehearsed. */

@@ -2,7 +2,11 @@
 import { etcd } from '@moult/etcd-probe/service';
 import { expect, test, vi } from 'vitest';
 import { moultBuild } from '../../definition/moult-build.js';
-import { type ImageChange, type VerifiedUpgrade, writeVerifiedUpgrade } from '../../definition/verified-upgrade.js';
+import {
+  type ImageChange,
+  type VerifiedUpgrade,
+  writeVerifiedUpgrade,
+} from '../../definition/verified-upgrade.js';
 import { commandHints } from '../../messages/command-hints.js';
 import { folderWith, resolved } from '../../testing/definitions.js';
 import { applyChange, type Change } from './plan-and-apply.js';
@@ -14,12 +18,21 @@ const staging: ImageChange = {
 };
 
 function writeRecord(home: string, changes: Partial<VerifiedUpgrade> = {}): Promise<string> {
-  const origin = { adopted: '1/eu-west-1/staging', run: 'r', cloud: 'aws', passed: '2027-01-02T03:04:05Z' } as const;
+  const origin = {
+    adopted: '1/eu-west-1/staging',
+    run: 'r',
+    cloud: 'aws',
+    passed: '2027-01-02T03:04:05Z',
+  } as const;
   return writeVerifiedUpgrade(home, { version: 2, ...staging, ...origin, moult: moultBuild(), ...changes });
 }
 
 /** Applies the change of an adopted cluster that requires a rehearsal. Resolves to whether it began. */
-async function applyToProduction(home: string, planned: ImageChange | null, rehearsal?: string): Promise<boolean> {
+async function applyToProduction(
+  home: string,
+  planned: ImageChange | null,
+  rehearsal?: string,
+): Promise<boolean> {
   const apply = vi.fn(() => Promise.resolve());
   const hints = commandHints('moult', 'apply', 'bin');
   const change: Change = {
@@ -44,7 +57,10 @@ test("another cluster's verified upgrade counts as the rehearsal, from its defau
   const home = folderWith();
   await expect(applyToProduction(home, staging)).rejects.toMatchObject(refused);
   const file = await writeRecord(home);
-  expect([await applyToProduction(home, staging), await applyToProduction(folderWith(), staging, file)]).toEqual([true, true]);
+  expect([
+    await applyToProduction(home, staging),
+    await applyToProduction(folderWith(), staging, file),
+  ]).toEqual([true, true]);
 });
 
 test.each<Partial<VerifiedUpgrade>>([
@@ -57,7 +73,9 @@ test.each<Partial<VerifiedUpgrade>>([
   { descriptionDigest: 'another description' },
 ])('a verified upgrade with %j does not count', async (changes) => {
   const home = folderWith();
-  await expect(applyToProduction(home, staging, await writeRecord(home, changes))).rejects.toMatchObject(refused);
+  await expect(applyToProduction(home, staging, await writeRecord(home, changes))).rejects.toMatchObject(
+    refused,
+  );
 });
 
 test('no verified upgrade counts for nodes that start from several images', async () => {

@@ -57,6 +57,10 @@ export function runAdopted(adopted: OpenAdopted, request: CommandRequest): Promi
   };
   const asked = { nodes, options, script, serviceVersion, skipRehearsal, confirm };
   return withManagedAdopted(adopted, request, async (managed, open) =>
-    restartAdopted(managed, { account, cluster, acceptedLosses, verifiesWrites, opened: await open() }, asked),
+    restartAdopted(
+      managed,
+      { account, cluster, acceptedLosses, verifiesWrites, opened: await open() },
+      asked,
+    ),
   );
 }

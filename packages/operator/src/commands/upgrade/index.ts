@@ -1,6 +1,14 @@
 import type { AdoptedOptions } from '../../adopted/managed-adopted.js';
 import type { Command } from '../command.js';
-import { imageOption, longChange, noBackupOption, rolloutOptions, serviceVersionOption, unusedYesOption, verifyWritesOption } from '../options.js';
+import {
+  imageOption,
+  longChange,
+  noBackupOption,
+  rolloutOptions,
+  serviceVersionOption,
+  unusedYesOption,
+  verifyWritesOption,
+} from '../options.js';
 
 /** The request of `upgrade`. */
 export interface CommandRequest extends AdoptedOptions {
@@ -17,7 +25,14 @@ export const upgradeCommand: Command<CommandRequest> = {
   example: { adopted: '--image ami-0123456789abcdef0' },
   clusters: ['provisioned', 'adopted'],
   spellings: ['release', 'adopted'],
-  options: [imageOption, serviceVersionOption, noBackupOption, ...rolloutOptions, verifyWritesOption, unusedYesOption],
+  options: [
+    imageOption,
+    serviceVersionOption,
+    noBackupOption,
+    ...rolloutOptions,
+    verifyWritesOption,
+    unusedYesOption,
+  ],
   ...longChange,
   checks: 'required',
   admission: 'upgrade',

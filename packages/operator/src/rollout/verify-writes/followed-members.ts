@@ -24,7 +24,9 @@ export class FollowedMembers {
 
   /** Takes the voters from the leader's answer. Without a leader, the last known ones remain. */
   follow({ members }: ObservedService): void {
-    const answers = members.flatMap(({ node, answer }) => (answer.kind === 'answered' ? { ...answer, node } : []));
+    const answers = members.flatMap(({ node, answer }) =>
+      answer.kind === 'answered' ? { ...answer, node } : [],
+    );
     const leader = answers.find((one) => one.leader === one.node && one.voters.includes(one.node));
     if (leader !== undefined)
       this.#voters = members.map(({ node }) => node).filter((node) => leader.voters.includes(node));

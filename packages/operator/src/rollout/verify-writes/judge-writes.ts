@@ -1,6 +1,6 @@
 import type { Operation } from '@moult/history-checker/internal';
 import { type Check, intervalsOf, type ReportParts } from '@moult/report/internal';
-import type { Entry, ServiceTraits } from '@moult/rolling-upgrade/internal';
+import type { Entry, Plan } from '@moult/rolling-upgrade/internal';
 import { clientsActiveCheck } from '../traffic/clients-active.js';
 import { dataChecks } from '../traffic/data-checks.js';
 import type { ReadBack } from '../traffic/read-back.js';
@@ -30,7 +30,7 @@ const basePauseMs = 5_000;
 const timeoutsPerElection = 3;
 
 /** The longest time without an acknowledged write that passes (ms), without the round trips. Pure. */
-export function chooseMaxGapMs({ leadership, electionTimeoutMs = 0 }: ServiceTraits): number {
+export function chooseMaxGapMs({ leadership, electionTimeoutMs = 0 }: Plan['service']): number {
   return basePauseMs + (leadership === 'election' ? timeoutsPerElection * electionTimeoutMs : 0);
 }
 
@@ -44,7 +44,10 @@ export function judgeWrites(
     checks: [
       ...dataChecks(operations, held),
       // Safety rule: a run that was watched only in part never passes, and so leaves no record.
-      checkUnless('clients sent traffic from the start of the run', isResumed ? 'an earlier command began the run' : null),
+      checkUnless(
+        'clients sent traffic from the start of the run',
+        isResumed ? 'an earlier command began the run' : null,
+      ),
       clientsActiveCheck(record, [{ at: endedAt }]),
       checkUnless("the clients' keys were deleted", whyKeysRemain),
     ],

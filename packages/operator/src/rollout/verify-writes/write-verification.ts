@@ -3,7 +3,13 @@ import { join } from 'node:path';
 import { type Operation, printHistory } from '@moult/history-checker/internal';
 import { travelMs } from '@moult/member-probe/internal';
 import { headlineOf, type ReportParts, type ReportVerdict, type RunReport } from '@moult/report/internal';
-import { type Entry, errorMessage, type Plan, type RunEnd, type RunEvent } from '@moult/rolling-upgrade/internal';
+import {
+  type Entry,
+  errorMessage,
+  type Plan,
+  type RunEnd,
+  type RunEvent,
+} from '@moult/rolling-upgrade/internal';
 import { type AdoptedWorkload, type ClusterConnection, CommandFailed } from '@moult/service';
 import { processClock as clock } from '../traffic/clock.js';
 import { printFinalReads } from '../traffic/final-reads.js';
@@ -13,7 +19,14 @@ import { endLines, figureLine } from '../traffic/summary-lines.js';
 import { Traffic } from '../traffic/traffic.js';
 import { FollowedMembers } from './followed-members.js';
 import { chooseMaxGapMs, judgeWrites, type WriteEvidence } from './judge-writes.js';
-import { checkedKeys, hasLeftoverKeys, keyPrefix, prepareKeys, removeKeys, testPermissions } from './test-keys.js';
+import {
+  checkedKeys,
+  hasLeftoverKeys,
+  keyPrefix,
+  prepareKeys,
+  removeKeys,
+  testPermissions,
+} from './test-keys.js';
 
 /** A cluster whose writes can be verified. */
 export interface VerifiableCluster {
@@ -128,7 +141,9 @@ export class WriteVerification {
 
   /** The traffic and the checks for the run's report. */
   judge(entries: readonly Entry[]): Pick<ReportParts, 'checks' | 'traffic'> {
-    return this.#evidence === undefined ? { traffic: null, checks: [] } : judgeWrites(this.#evidence, entries);
+    return this.#evidence === undefined
+      ? { traffic: null, checks: [] }
+      : judgeWrites(this.#evidence, entries);
   }
 
   /** Takes note of the run's report, and writes the clients' history and final reads into its folder. */
@@ -137,7 +152,8 @@ export class WriteVerification {
     this.#report = report;
     const { operations, held } = this.#evidence;
     await writeFile(join(folder, 'history.jsonl'), printHistory({ initial: new Map(), operations }));
-    if (held.kind === 'read') await writeFile(join(folder, 'final-reads.json'), printFinalReads(held.members));
+    if (held.kind === 'read')
+      await writeFile(join(folder, 'final-reads.json'), printFinalReads(held.members));
   }
 
   /** Records and prints the verdict of the run's report, once. It never rejects. */
@@ -146,7 +162,8 @@ export class WriteVerification {
     if (report === undefined || this.#cluster === undefined || this.#verdict !== undefined) return;
     this.#verdict = report.verdict;
     const record = await this.#cluster.recordVerdict(plan, report).then(
-      (path) => `record: ${path ?? 'none; only a passed upgrade of all nodes from one image and version writes one'}`,
+      (path) =>
+        `record: ${path ?? 'none; only a passed upgrade of all nodes from one image and version writes one'}`,
       (error: unknown) => `warning: the rehearsal record could not be updated: ${errorMessage(error)}`,
     );
     const { versions, lostWrites, writePause } = headlineOf(report);
@@ -163,8 +180,16 @@ export class WriteVerification {
     if (this.#cluster?.isRequested !== true || kind === 'passed') return;
     const cause = this.#verdict?.causes[0]?.says ?? 'This command has no report of the run.';
     throw kind === 'failed'
-      ? CommandFailed.of('verification-failed', 1, `The run is complete, but --verify-writes failed. ${cause}`)
-      : CommandFailed.of('verification-undecided', 1, `The run is complete, but --verify-writes has no verdict. ${cause}`);
+      ? CommandFailed.of(
+          'verification-failed',
+          1,
+          `The run is complete, but --verify-writes failed. ${cause}`,
+        )
+      : CommandFailed.of(
+          'verification-undecided',
+          1,
+          `The run is complete, but --verify-writes has no verdict. ${cause}`,
+        );
   }
 
   /** Most resumed runs never had clients, and their credentials may not cover the prefix, so a failed read is not reported. */

@@ -26,7 +26,8 @@ import { createTestFrontend } from '../test-frontend.js';
 const request = { because: 'advice', writes: false };
 
 const commands: Readonly<Record<string, (caller: Caller, more: object) => Promise<Execution<unknown>>>> = {
-  upgrade: (caller, more) => execute(upgradeCommand, { ...request, image: 'ami-2', serviceVersion: '2', ...more }, caller),
+  upgrade: (caller, more) =>
+    execute(upgradeCommand, { ...request, image: 'ami-2', serviceVersion: '2', ...more }, caller),
   restart: (caller, more) => execute(restartCommand, { ...request, ...more }, caller),
   rollback: (caller) => execute(rollbackCommand, request, caller),
   pause: (caller) => execute(pauseCommand, request, caller),

@@ -75,7 +75,7 @@ export const definitionInvariants: readonly DataInvariant[] = [
       {
         rule: 'apply asks for the record',
         file: source('plan-and-apply'),
-        find: 'admit(change, status, options.skipRehearsal)',
+        find: 'admit(change, evidence, options.skipRehearsal)',
         put: 'undefined',
         test: [flow, 'refuses an upgrade without a record'],
       },

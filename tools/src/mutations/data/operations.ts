@@ -81,7 +81,7 @@ export const operationInvariants: readonly DataInvariant[] = [
       {
         rule: 'a run is admitted again under the lease of the engine',
         file: `${operator}/rollout/run-rollout.ts`,
-        find: 'guardDeployment(cluster, deployment, rollout)',
+        find: 'guardDeployment(cluster, deployment, rollout, verification)',
         put: 'deployment',
         test: [collisions, 'during the prompt of a rebuild'],
       },

@@ -1,4 +1,4 @@
-import type { CallOptions } from '@moult/member-probe';
+import { type CallOptions, parseAnswer } from '@moult/member-probe';
 import type { Transport } from '@moult/member-probe/internal';
 import { z } from 'zod';
 import { ask, askFor, type Caller } from './ask.js';
@@ -21,6 +21,11 @@ export interface ConsulAcl {
   isOn(more?: CallOptions): Promise<boolean>;
   /** Whether this agent refuses requests without a token. */
   asks(more?: CallOptions): Promise<boolean>;
+  /** The resources among these that this client's token is known to be unable to write. Changes nothing. */
+  listDeniedWrites(
+    wanted: readonly { readonly resource: string; readonly name?: string }[],
+    more?: CallOptions,
+  ): Promise<readonly string[]>;
   /** Creates a policy, or replaces its rules. */
   setPolicy(policy: { readonly name: string; readonly rules: string }, more?: CallOptions): Promise<void>;
   /** Deletes a policy if it exists. */
@@ -44,6 +49,8 @@ const policies = z.array(z.object({ ID: z.string(), Name: z.string() }));
 const accessor = z.object({ AccessorID: z.string() });
 
 const revealed = z.object({ SecretID: z.string() });
+
+const authorizations = z.array(z.object({ Resource: z.string(), Allow: z.boolean() }));
 
 const tokens: z.ZodType<readonly AclToken[]> = z.array(
   z
@@ -80,6 +87,7 @@ export function consulAcl(transport: Transport, options: ClientOptions = {}): Co
       const refusal = await catchRefusal(ask(nobody, { ...more, method: 'GET', path: '/v1/agent/self' }));
       return refusal?.status === 403;
     },
+    listDeniedWrites: (wanted, more = {}) => listDeniedWrites(caller, wanted, more),
     setPolicy: async ({ name, rules }, more = {}) => {
       const id = await idOf(name, more);
       const path = id === undefined ? '/v1/acl/policy' : `/v1/acl/policy/${id}`;
@@ -115,6 +123,27 @@ export function consulAcl(transport: Transport, options: ClientOptions = {}): Co
       if (refusal !== null && refusal.status !== 404) throw refusal;
     },
   };
+}
+
+/** Consul's web UI uses this endpoint, which exists since 1.7 and is not documented. */
+async function listDeniedWrites(
+  caller: Caller,
+  wanted: Parameters<ConsulAcl['listDeniedWrites']>[0],
+  more: CallOptions,
+): Promise<readonly string[]> {
+  const body = JSON.stringify(
+    wanted.map(({ resource, name }) => ({ Resource: resource, Segment: name, Access: 'write' })),
+  );
+  const answer = await ask(caller, {
+    ...more,
+    method: 'POST',
+    path: '/v1/internal/acl/authorize',
+    body,
+    accept: [404],
+  });
+  // A version without the endpoint cannot tell.
+  if (answer.status === 404) return [];
+  return parseAnswer(answer, authorizations).flatMap(({ Resource, Allow }) => (Allow ? [] : Resource));
 }
 
 async function catchRefusal(asked: Promise<unknown>): Promise<ConsulRefused | null> {

@@ -1,18 +1,28 @@
 import { answersOf, type Observer } from '@moult/member-probe';
 import { memberAnswer } from '@moult/member-probe/internal';
-import type { ObservedAgent, ObservedService } from '@moult/rolling-upgrade/internal';
+import type { ObservedAgent, ObservedService, UnsafeSetting } from '@moult/rolling-upgrade/internal';
 import type { ConsulClient } from '../client/client.js';
 import type { KeyValue } from '../client/kv.js';
 import { leaderAmong, positionOf, readMemberFacts } from '../gather/gather.js';
 import type { MemberFacts, ObservedMembers } from '../gather/observation.js';
 import { type GuardFound, readGuard } from '../guard/guard.js';
 import { judgeMembers } from '../health/judge.js';
+import { nonVoterNames } from '../health/names.js';
 import { classifyReasons } from '../health/reason.js';
 import { cautionsOf } from '../lint/cautions.js';
 import { lint } from '../lint/lint.js';
 import { electionTimeoutMsOf } from '../lint/rules.js';
 import { digestOf, sentinelsOn } from './digest.js';
 import type { DriverContext } from './options.js';
+
+/** The unsafe settings that concern only some strategies. */
+const scopes: Readonly<Record<string, Pick<UnsafeSetting, 'endangers'>>> = {
+  // Only a server that starts without its data bootstraps, and only a restart applies the correction.
+  bootstrap: { endangers: 'replacement' },
+  // A server that is removed for good has no vote to lose when it stops.
+  leave_on_terminate: { endangers: 'return' },
+  skip_leave_on_interrupt: { endangers: 'return' },
+};
 
 /** Queries every member, then the leader for the autopilot settings and the sentinels. */
 export function consulObserver(
@@ -32,15 +42,16 @@ export function consulObserver(
       ]);
       const judged = judgeMembers(seen);
       return {
-        answerOf: ({ answer: { self }, sentinels }, index) =>
-          self.raft === null
+        answerOf: ({ answer, sentinels }, index) =>
+          answer.self.raft === null
             ? { kind: 'silent', because: 'it is a client agent, not a server' }
             : memberAnswer(
                 judged.members[index],
                 {
-                  sentinel: sentinelsOn(cluster, sentinels, self.raft.appliedIndex),
+                  sentinel: sentinelsOn(cluster, sentinels, answer.self.raft.appliedIndex),
                   digest: digestOf(sentinels),
-                  member: self.nodeId,
+                  member: answer.self.nodeId,
+                  nonVoters: nonVoterNames(answer, judged.names),
                 },
                 classifyReasons(judged.members[index]?.reasons),
               ),
@@ -105,8 +116,7 @@ function summarizeSettings(
       setting,
       value,
       because,
-      // Only a server that starts without its data bootstraps, and only a restart applies the correction.
-      ...(setting === 'bootstrap' && { endangers: 'replacement' as const }),
+      ...scopes[setting],
     }));
   const timeouts = servers.flatMap((self) => electionTimeoutMsOf(self) ?? []);
   return {

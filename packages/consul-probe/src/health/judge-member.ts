@@ -67,11 +67,12 @@ function contact({ self }: MemberFacts, { bounds }: Standard): readonly MemberRe
 
 /**
  * Reports a member that other members see as failed in gossip. Views of members without a leader are ignored, because a partitioned member
- * reports all others as failed.
+ * reports all others as failed. So are those of servers without a vote, which may not have joined this cluster at all.
  */
-function gossip({ self }: MemberFacts, { seen }: Standard): readonly MemberReason[] {
+function gossip({ self }: MemberFacts, { seen, consensus }: Standard): readonly MemberReason[] {
   const sightings = seen.members.flatMap(({ answer }) => {
     if (answer.kind === 'silent' || answer.self.node === self.node || answer.leader === null) return [];
+    if (!consensus.voters.includes(answer.self.node)) return [];
     const status = answer.gossip.find(({ name }) => name === self.node)?.status ?? 'unknown';
     return status === 'alive' ? [] : [{ by: answer.self.node, status }];
   });

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { situation, situations, withFacts } from '../test-support/situation.js';
 import type { RaftStats } from '../client/agent.js';
 import type { ClusterObservation, MemberFacts } from '../gather/observation.js';
-import { judge } from './judge.js';
+import { judge, judgeMembers } from './judge.js';
 import { printHealth } from './health.js';
 import { describeReason } from './reason.js';
 
@@ -172,5 +172,30 @@ describe('a complete cluster becomes unhealthy', () => {
   it('when autopilot’s report could not be read', () => {
     const seen: ClusterObservation = { ...whole, autopilot: { kind: 'unread', because: 'no answer' } };
     expect(judge(seen).kind).toBe('unhealthy');
+  });
+});
+
+describe('the old members stay healthy beside a new server', () => {
+  const peer = { id: 'id-4', node: 'consul-4', address: '127.0.0.14:8300', leader: false };
+  const kinds = (seen: ClusterObservation) => judgeMembers(seen).members.map(({ kind }) => kind);
+
+  it.each([true, false])('that is not queried (voter: %s)', (voter) => {
+    const seen = [0, 1, 2].reduce(
+      (all, at) => withFacts(all, at, (facts) => ({ ...facts, peers: [...facts.peers, { ...peer, voter }] })),
+      whole,
+    );
+    expect(kinds(seen)).toEqual(['healthy', 'healthy', 'healthy']);
+  });
+
+  it('that has formed a cluster of its own', () => {
+    const withCopy = { ...whole, members: [...whole.members, ...whole.members.slice(0, 1)] };
+    const seen = withFacts(withCopy, 3, (facts) => ({
+      ...facts,
+      self: { ...raft(facts, { state: 'leader', term: 1 }).self, node: peer.node, nodeId: peer.id },
+      leader: peer.address,
+      peers: [{ ...peer, voter: true }],
+      gossip: [],
+    }));
+    expect(kinds(seen)).toEqual(['healthy', 'healthy', 'healthy', 'unhealthy']);
   });
 });

@@ -33,3 +33,11 @@ export function voterNames(facts: MemberFacts, names: Names): readonly string[] 
     .map((peer) => nameOf(names, peer))
     .sort();
 }
+
+/** The peers without a vote on one member's list, sorted: each by its name, or else by its address. */
+export function nonVoterNames(facts: MemberFacts, names: Names): readonly string[] {
+  return facts.peers
+    .filter(({ voter }) => !voter)
+    .map(({ id, address }) => names.get(id) ?? address)
+    .sort();
+}

@@ -6,6 +6,7 @@ import { traitsOf } from '../driver/traits.js';
 import { look } from '../gather/gather.js';
 import { judge } from '../health/judge.js';
 import { describeReason } from '../health/reason.js';
+import { consulReplacement } from './replacement.js';
 
 /** Raft's election timeout at Consul's default `raft_multiplier` (ms). Used until members report their own. */
 const electionTimeoutMs = 5_000;
@@ -33,6 +34,7 @@ export const consulAdoption: AdoptionSupport = {
     },
     { pattern: /\bconsul\b.*\bsnapshot["',\s]+restore\b/, says: 'restores a snapshot over the data' },
   ],
+  replacement: consulReplacement,
   rules: (seen, version) => consulRules(traitsOf(seen, { version, electionTimeoutMs })),
   ping: async (connection, node, limits) => (await connectToConsul(connection, node)).statusLeader(limits),
   memberName: async (connection, node) => (await (await connectToConsul(connection, node)).agentSelf()).node,

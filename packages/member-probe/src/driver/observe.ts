@@ -91,7 +91,7 @@ async function queryMember<Client, Facts extends Answered, Sentinels>(
 export function memberAnswer(
   health: MemberHealth<unknown, MemberNumbers> | undefined,
   evidence: Pick<MemberAnswer, 'sentinel' | 'digest'> &
-    Partial<Pick<MemberAnswer, 'member' | 'mayLead' | 'keepsOtherData' | 'appliedIndex'>>,
+    Partial<Pick<MemberAnswer, 'member' | 'mayLead' | 'keepsOtherData' | 'appliedIndex' | 'nonVoters'>>,
   problems: readonly MemberProblem[] = [],
 ): MemberAnswer | MemberSilence {
   if (!health?.numbers) return { kind: 'silent', because: 'its answer came too late' };

@@ -1,5 +1,5 @@
 # Vault with integrated storage and auto-unseal.
-# There is no handOver, because Vault's upgrade guide forbids a step-down: the active member is stopped last.
+# There is no handOver, because Vault's upgrade guide forbids a step-down to an older version: the active member is stopped last.
 server: { process: vault, openFile: raft/raft.db, port: 8200 }
 # Releases may be skipped: https://developer.hashicorp.com/vault/docs/upgrade
 upgrades: ['1.19+ -> newer']
@@ -16,6 +16,8 @@ ask:
 version: health.version
 leader: lead.leader_cluster_address
 voters: ['raft.data.config.servers[voter=true].address']
+nonVoters: ['raft.data.config.servers[voter=false].address']
+# A standby answers sys/leader and sys/health itself, so its position, health and cluster are its own.
 position: lead.raft_applied_index
 same: health.cluster_id
 healthy:
@@ -26,12 +28,32 @@ requires:
   - { value: seal.recovery_seal, is: true, because: a restarted member stays sealed without auto-unseal }
   - value: pilot.data.cleanup_dead_servers
     is: false
+    endangers: return
     because: autopilot would remove a member while it is out; with a member's URL in VAULT_ADDR and an administrator's token in VAULT_TOKEN, run vault operator raft autopilot set-config -cleanup-dead-servers=false
 # A token's cubbyhole is stored in Raft like any secret, needs no mount, and is invisible to every other token.
 keyValue:
   write: { put: '/v1/cubbyhole/{key}', json: { value: '{value}' } }
   read: { get: '/v1/cubbyhole/{key}', status: [200, 404], value: answer.data.value }
   delete: { delete: '/v1/cubbyhole/{key}' }
+removePeer:
+  id: raft.data.config.servers.filter(server, server.address == peer).map(server, server.node_id)
+  call: { post: /v1/sys/storage/raft/remove-peer, json: { server_id: '{peerId}' } }
+  stop: after
+  # Only the strategy group sends this, when all other members already run the new version, or to withdraw a new member that is active.
+  stepDown: { put: /v1/sys/step-down }
+  ask:
+    rights:
+      { post: /v1/sys/capabilities-self, json: { paths: [sys/storage/raft/remove-peer, sys/step-down] } }
+    state: { get: /v1/sys/storage/raft/autopilot/state, when: "health.version.contains('+ent')" }
+  checks:
+    - that: rights.data['sys/storage/raft/remove-peer'].exists(right, right in ['root', 'update'])
+      otherwise: the token lacks update on sys/storage/raft/remove-peer
+    - that: "'root' in rights.data['sys/step-down'] || ['update', 'sudo'].all(right, right in rights.data['sys/step-down'])"
+      otherwise: the token lacks update or sudo on sys/step-down
+    - that: "!health.version.contains('+ent') || pilot.data.disable_upgrade_migration"
+      otherwise: autopilot's upgrade migration would keep a new member without a vote; run vault operator raft autopilot set-config -disable-upgrade-migration
+    - that: "!health.version.contains('+ent') || state.data.servers.all(id, state.data.servers[id].?redundancy_zone.orValue('') == '')"
+      otherwise: autopilot uses redundancy zones, so a new member would get no vote while the old one of its zone has it
 # Only the active member opens audit files and starts plugins.
 needs:
   - name: audit file

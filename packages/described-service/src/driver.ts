@@ -1,20 +1,17 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-import { type CallOptions, contextOf } from '@moult/member-probe';
+import { contextOf } from '@moult/member-probe';
 import { changesFrom, type Leadership, type LeaderClaim } from '@moult/member-probe/internal';
 import { done, type ServiceDriver } from '@moult/rolling-upgrade';
 import type { DriverInput } from '@moult/service';
 import type { LoadedDescription } from './format/load.js';
 import { isRejected } from './members/answer.js';
 import { ChangeSender } from './members/changes.js';
+import { giveUpLeadership, leads } from './members/leadership.js';
 import { DescribedMember } from './members/member.js';
 import { listNeeds, testNeeds } from './members/needs.js';
 import { type QueryContext, queryLimits, queryMember } from './members/query.js';
 import { takeSnapshot } from './members/snapshot.js';
 import { observeService } from './observe.js';
 import { queryMsOf } from './rules.js';
-
-/** How many times the leader is queried after a leadership transfer request, 500 ms apart, before the request may be repeated. */
-const handOverPolls = 10;
 
 /** The shortest timeout of a driver's call (ms), which makes up to three queries in sequence. */
 const leastCallMs = 15_000;
@@ -101,21 +98,16 @@ function bindMarkerWrite(
 
 function leadershipOf(context: QueryContext): Leadership<DescribedMember, LeaderClaim> {
   const { handOver } = context.description;
-  const leads = async (member: DescribedMember, limits: CallOptions): Promise<boolean> => {
-    const { leader, problems } = await queryMember(context, member, limits);
-    return leader === member.node && problems.length === 0;
-  };
   return {
     // A service's description file provides no election terms, so all leadership claims rank the same.
-    claim: async (member, limits) => ((await leads(member, limits)) ? { name: member.node, term: 0 } : null),
+    claim: async (member, limits) =>
+      (await leads(context, member, limits)) ? { name: member.node, term: 0 } : null,
     confirmedBy: 'old-leader',
     transfer: async ({ client }, to, limits) => {
       const address = context.nodes.addressOf(to);
       if (handOver === undefined || address === undefined)
         return { kind: 'refused', because: `leadership cannot be transferred to ${to}` };
-      await client.send(handOver, { ...limits, values: { to: address } });
-      for (let polls = 0; polls < handOverPolls && (await leads(client, limits)); polls += 1)
-        await sleep(500, undefined, { signal: limits.signal });
+      await giveUpLeadership(context, client, handOver, { ...limits, values: { to: address } });
       return 'requested';
     },
   };

@@ -156,12 +156,18 @@ function toStopChecks({
 }
 
 function toView(
-  { isLeaderless, leader, voters, position, same }: Omit<MemberState, 'node'>,
+  { isLeaderless, leader, voters, nonVoters, position, same }: Omit<MemberState, 'node'>,
   nodes: readonly string[],
 ): Partial<MemberAnswer> & Pick<MemberAnswer, 'voters'> {
   if (isLeaderless === true)
     return { voters: [...new Set([...nodes, ...voters])], sees: voters, waitsFor: [] };
-  return { leader, voters, appliedIndex: position, ...(same !== undefined && { digest: same }) };
+  return {
+    leader,
+    voters,
+    ...(nonVoters && { nonVoters }),
+    appliedIndex: position,
+    ...(same !== undefined && { digest: same }),
+  };
 }
 
 /** The marker's value is the plan's hash and one more word. */

@@ -16,6 +16,7 @@ import { buildOverrideSources } from './members/overrides.js';
 import { buildDataProtections } from './members/protections.js';
 import { type MemberTrace, type QueryContext, queryMembers, statusOnly } from './members/query.js';
 import { probeOf } from './probe.js';
+import { buildReplacement } from './replacement.js';
 import { queryMsOf, rulesOf } from './rules.js';
 import { buildScriptedWorkload } from './workload/scripted-workload.js';
 
@@ -30,6 +31,7 @@ export function describedService(
     connection,
     nodes: new NodeFinder(connection),
     trace,
+    checksRemoval: trace !== undefined,
   });
   return {
     contractVersion: 1,
@@ -61,6 +63,7 @@ export function describedService(
     ...buildScriptedWorkload(description),
     adoption: {
       ...discoveryOf(description),
+      ...(description.removePeer && { replacement: buildReplacement(description.removePeer, contextFor) }),
       health: (connection) => observeHealth(contextFor(connection), connection),
     },
   };

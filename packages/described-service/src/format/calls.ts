@@ -134,3 +134,9 @@ export const timedChange: z.ZodType<Change> = timed;
 export const snapshotCall: z.ZodType<Call & { readonly inspect: 'gzip' | readonly Scalar[] }> = change.extend(
   { inspect: z.union([z.literal('gzip'), words], 'must be gzip or a list of arguments') },
 );
+
+/** A condition, with the message and the values to show if it does not hold. */
+export const check: z.ZodObject<
+  { that: z.ZodString; otherwise: z.ZodString; show: z.ZodExactOptional<z.ZodString> },
+  z.core.$strict
+> = z.strictObject({ that: condition, otherwise: z.string().min(1), show: path.exactOptional() });

@@ -71,6 +71,14 @@ export interface DataChecklist extends Checklist {
   })[];
 }
 
+/** The removal of a peer, and the checks without which no member is replaced. */
+export interface PeerRemovalCalls extends Partial<Checklist> {
+  readonly id?: string;
+  readonly call: Call;
+  readonly stop: 'after' | 'before';
+  readonly stepDown?: Call;
+}
+
 /** The measures that show whether a returning member is catching up. Each has either `falls` or `rises`. */
 interface ProgressMeasures {
   readonly ask?: Queries;
@@ -87,7 +95,14 @@ export const changePoints = [
 ] as const;
 
 /** The keys that may have read-only calls of their own. */
-export const sections = ['safeToStop', 'caughtUp', 'safeToUpgrade', 'finalize', 'data'] as const;
+export const sections = [
+  'safeToStop',
+  'caughtUp',
+  'safeToUpgrade',
+  'finalize',
+  'data',
+  'removePeer',
+] as const;
 
 /** A key that may have read-only calls of its own. */
 export type Section = (typeof sections)[number];
@@ -135,6 +150,7 @@ export interface Description extends Readonly<
   readonly leader?: string;
   readonly roleNames?: { readonly leader: string; readonly follower: string };
   readonly voters?: readonly string[];
+  readonly nonVoters?: readonly string[];
   readonly position?: string;
   readonly positionStep?: number;
   readonly member?: string;
@@ -146,10 +162,11 @@ export interface Description extends Readonly<
     readonly value: string;
     readonly is: Scalar;
     readonly because: string;
-    readonly endangers?: 'replacement';
+    readonly endangers?: 'replacement' | 'return';
   }[];
   readonly needs?: readonly Need[];
   readonly handOver?: Call;
+  readonly removePeer?: PeerRemovalCalls;
   readonly marker?: { readonly write: Call; readonly read?: Call & { readonly value?: string } };
   readonly snapshot?: Call & { readonly inspect: 'gzip' | readonly Scalar[] };
   readonly unproved?: readonly (typeof proofs)[number][];

@@ -5,6 +5,7 @@ import { checkExpression } from './expression.js';
 import { keyValueProblems } from './key-value.js';
 import { overrideProblems } from './overrides.js';
 import { isPath } from './path.js';
+import { peerRemovalProblems } from './peer-removal.js';
 import { placeholdersIn, stringsIn } from './placeholders.js';
 import { isScriptPlace } from './script-files.js';
 import { workloadProblems } from './workload.js';
@@ -17,11 +18,11 @@ export interface Problem {
 
 /** The keys that hold a call, a condition, a value, a list and plain text. */
 const callPlace =
-  /^(((safeToStop(\.fromPeer)?|caughtUp|safeToUpgrade|progress|data|finalize)\.)?ask\.[^.]+|needs\.\d+\.(list|test)|(onlyCopies|overrides\.\d+)\.list|handOver|snapshot|(marker|keyValue)\.\w+|finalize\.call|(before|after)\w+\.[^.]+(\.save|\.undo)?)$/;
+  /^(((safeToStop(\.fromPeer)?|caughtUp|safeToUpgrade|progress|data|finalize|removePeer)\.)?ask\.[^.]+|needs\.\d+\.(list|test)|(onlyCopies|overrides\.\d+)\.list|handOver|snapshot|(marker|keyValue)\.\w+|finalize\.call|removePeer\.(call|stepDown)|(before|after)\w+\.[^.]+(\.save|\.undo)?)$/;
 const conditionPlace =
   /^(healthy\.\d+|roles\..+|starting|finalize\.done|\w+(\.fromPeer)?\.checks\.\d+\.that)$/;
 const valuePlace =
-  /^(version|leader|position|member|same|(voters|members|directories|needs\.\d+\.items)\.\d+|(requires\.\d+|(marker|keyValue)\.read|before\w+\.[^.]+\.save)\.value|\w+(\.fromPeer)?\.checks\.\d+\.show|finalize\.levels\..+|overrides\.\d+\.values|data\.summary|progress\.measures\.\d+\.(falls|rises))$/;
+  /^(version|leader|position|member|same|removePeer\.id|(voters|nonVoters|members|directories|needs\.\d+\.items)\.\d+|(requires\.\d+|(marker|keyValue)\.read|before\w+\.[^.]+\.save)\.value|\w+(\.fromPeer)?\.checks\.\d+\.show|finalize\.levels\..+|overrides\.\d+\.values|data\.summary|progress\.measures\.\d+\.(falls|rises))$/;
 const listPlace = /^(safeToStop\.downtime\.\d+|onlyCopies)\.items$/;
 const textPlace =
   /^((cautions|noQuorum)\.\d+|(requires|safeToStop\.downtime)\.\d+\.because|\w+(\.fromPeer)?\.checks\.\d+\.otherwise|overrides\.\d+\.(source|remedy)|progress\.measures\.\d+\.unit)$/;
@@ -48,6 +49,7 @@ export function referenceProblems(description: Description): readonly Problem[] 
     ...workloadProblems(description),
     ...keyValueProblems(description),
     ...overrideProblems(description),
+    ...peerRemovalProblems(description),
     ...loginProblems(description),
     ...changeProblems(description),
     ...proofProblems(description),
@@ -58,7 +60,9 @@ export function referenceProblems(description: Description): readonly Problem[] 
 function shapeProblems(description: Description): readonly Problem[] {
   const hasLeader = 'leader' in description;
   const required = hasLeader ? ['electionTimeout', 'voters', 'position'] : ['members'];
-  const foreign = hasLeader ? ['members'] : ['voters', 'position', 'positionStep', 'handOver', 'snapshot'];
+  const foreign = hasLeader
+    ? ['members']
+    : ['voters', 'nonVoters', 'position', 'positionStep', 'handOver', 'snapshot'];
   const kind = `a service ${hasLeader ? 'with' : 'without'} "leader"`;
   return [
     ...required
@@ -143,6 +147,7 @@ function patternProblems(pattern: string): readonly string[] {
 function variablesAt([key = '', inner]: readonly string[], description: Description): readonly string[] {
   if (key === 'safeToStop' && inner === 'fromPeer')
     return [...Object.keys(description.safeToStop?.fromPeer?.ask ?? {}), 'created'];
+  if (key === 'removePeer' && inner === 'id') return [...variablesOfKey('voters', description), 'peer'];
   return variablesOfKey(key === 'starting' ? 'when' : key, description);
 }
 
@@ -222,7 +227,9 @@ const placeholdersByPlace: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^keyValue\./, ['key']],
 ];
 
-function ownPlaceholders(place: string, { snapshot, member }: Description): readonly string[] {
+function ownPlaceholders(place: string, { snapshot, member, removePeer }: Description): readonly string[] {
+  if (place.startsWith('removePeer.call.'))
+    return removePeer?.id === undefined ? ['peer'] : ['peer', 'peerId'];
   if (place.startsWith('safeToStop.fromPeer.ask.') && member !== undefined) return ['healthyIds'];
   if (place.startsWith('snapshot.inspect.') && snapshot?.run === undefined) return ['file'];
   return placeholdersByPlace.find(([pattern]) => pattern.test(place))?.[1] ?? [];

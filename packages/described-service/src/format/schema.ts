@@ -4,6 +4,7 @@ import {
   callsAfterCatchUp,
   callsBefore,
   changeSchema,
+  check,
   conditionalChange,
   conditionalQuery,
   ownQueries,
@@ -19,6 +20,7 @@ import { creationSchema } from './creation.js';
 import { type Description, proofs } from './description.js';
 import { keyValueSchema } from './key-value.js';
 import { overridesSchema } from './overrides.js';
+import { removePeerSchema } from './peer-removal.js';
 import { companionSchema, serverSchema } from './server.js';
 import { condition, duration, durationUpTo, name, path, scalar, script, variable } from './values.js';
 import { workloadSchema } from './workload.js';
@@ -34,8 +36,6 @@ const steps = z.array(
 
 const upgrade = 'must be a step such as "1.9 -> 1.10", "1.9+ -> +2" or "1.9+ -> newer"';
 const upgrades = z.array(z.string(upgrade).regex(/^\d+\.\d+\+? *-> *(\d+\.(\d+|x)|\+\d+|newer)$/, upgrade));
-
-const check = z.strictObject({ that: condition, otherwise: z.string().min(1), show: path.exactOptional() });
 
 const checklist = z.strictObject({ ask: ownQueries, checks: z.array(check).min(1) });
 
@@ -123,6 +123,7 @@ export const descriptionSchema: z.ZodType<Description> = z.strictObject({
     .exactOptional()
     .describe("The service's words for leader and follower in Moult's output."),
   voters: z.array(path).min(1).exactOptional().describe('The addresses of all voting members.'),
+  nonVoters: z.array(path).exactOptional().describe('The addresses of the peers without a vote.'),
   position: path.exactOptional().describe('How much of the replicated log the member has applied.'),
   positionStep: z
     .int()
@@ -155,9 +156,9 @@ export const descriptionSchema: z.ZodType<Description> = z.strictObject({
         is: scalar,
         because: z.string().min(1),
         endangers: z
-          .literal('replacement')
+          .enum(['replacement', 'return'])
           .exactOptional()
-          .describe('Set if the requirement does not concern restarts.'),
+          .describe('With replacement, it does not refuse restarts; with return, not the strategy group.'),
       }),
     )
     .exactOptional()
@@ -176,6 +177,7 @@ export const descriptionSchema: z.ZodType<Description> = z.strictObject({
   handOver: changeSchema
     .exactOptional()
     .describe('Sent to the leader to transfer leadership. Without it, the leader is stopped last.'),
+  removePeer: removePeerSchema.exactOptional().describe('How to remove a member, for the strategy group.'),
   marker: z
     .strictObject({
       write: conditionalChange,

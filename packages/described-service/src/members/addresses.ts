@@ -15,6 +15,11 @@ function hostOf(text: string): string {
   return (bracketed ?? plain ?? text).toLowerCase();
 }
 
+/** Whether a member refers to a peer by an IP address, and not by a host name. */
+export function hasIpAddress(text: string): boolean {
+  return isIP(hostOf(text)) !== 0;
+}
+
 /** Maps the addresses and host names that members report to node names. */
 export class NodeFinder {
   readonly #addresses: ReadonlyMap<string, string>;

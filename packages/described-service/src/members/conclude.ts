@@ -12,6 +12,8 @@ export interface Reported {
   readonly leader: string;
   /** Without a leader: the members that it sees up. */
   readonly voters: readonly string[];
+  /** Omitted if the description does not list them. */
+  readonly nonVoters?: readonly string[];
   /** 0 without a leader. */
   readonly position: number;
   readonly member?: string;
@@ -37,7 +39,7 @@ export function addVersion(description: Description, answers: Answers): Answers 
 
 /** Extracts a member's values from its responses. Throws an error that names a missing one. Pure. */
 export function extractReported(description: Description, answers: Answers, address: string): Reported {
-  const { leader, voters, members = [], positionStep = 1 } = description;
+  const { leader, voters, nonVoters, members = [], positionStep = 1 } = description;
   const list = (key: string, source: string): readonly string[] => {
     try {
       return source === '{address}' ? [address] : valuesAt(answers, source);
@@ -74,6 +76,7 @@ export function extractReported(description: Description, answers: Answers, addr
     fullVersion: full.trim().replace(/^v/, ''),
     leader: leader === undefined ? '' : (valueAt(answers, leader) ?? ''),
     voters: (voters ?? members).flatMap((source) => list(voters ? 'voters' : 'members', source)),
+    ...(nonVoters && { nonVoters: nonVoters.flatMap((source) => list('nonVoters', source)) }),
     position: Math.floor(Number(position) / positionStep),
   };
 }
@@ -93,7 +96,7 @@ function findRole({ roles }: Description, answers: Answers): Pick<Reported, 'rol
 const maxShown = 5;
 
 /** The messages of the checks that do not hold, or cannot be evaluated. Pure. */
-export function failedChecks({ checks }: Checklist, answers: Answers): readonly string[] {
+export function failedChecks({ checks = [] }: Partial<Checklist>, answers: Answers): readonly string[] {
   return checks.flatMap(({ that, otherwise, show }) => {
     const result = testCondition(answers, that);
     if (result === true) return [];
@@ -156,8 +159,8 @@ export interface Unmet {
   readonly setting: string;
   readonly value: string;
   readonly because: string;
-  /** Present if it does not concern restarts. */
-  readonly endangers?: 'replacement';
+  /** Present if it concerns only some strategies. */
+  readonly endangers?: 'replacement' | 'return';
 }
 
 /** The requirements under the description's `requires` key that a member does not meet. Pure. */

@@ -29,11 +29,10 @@ export function explainUnusedRows(traces: readonly MemberTrace[]): readonly stri
 function conclusions(state: MemberState): readonly string[] {
   const { version, leader, position, member, same, problems, unmet } = state;
   const voters = state.voters.join(', ');
-  const verdict = (failed?: readonly string[]): string | undefined =>
-    failed && (failed.length === 0 ? 'yes' : `no: ${failed.join('; ')}`);
   const values = {
     version,
     ...(state.isLeaderless ? { members: voters } : { leader: leader ?? 'none', voters, position }),
+    nonVoters: state.nonVoters && (state.nonVoters.join(', ') || 'none'),
     member,
     same,
     role: state.role?.name,
@@ -41,6 +40,7 @@ function conclusions(state: MemberState): readonly string[] {
     'safeToStop.downtime': state.downtime && (describeDowntime(state.downtime) || 'none'),
     caughtUp: verdict(state.caughtUp),
     'safeToUpgrade, for all steps': verdict(state.safeToUpgrade?.filter((one) => one !== null)),
+    ...explainRemoval(state),
     marker: state.marker === undefined ? undefined : 'found',
     'finalize.done': state.finalize,
   };
@@ -51,4 +51,16 @@ function conclusions(state: MemberState): readonly string[] {
     ...unmet.map(({ setting, value, because }) => `unsafe: ${setting} is ${value}: ${because}`),
     ...(problems.length === 0 ? ['healthy'] : problems.map(({ message }) => `NOT healthy: ${message}`)),
   ];
+}
+
+function verdict(failed?: readonly string[]): string | undefined {
+  return failed && (failed.length === 0 ? 'yes' : `no: ${failed.join('; ')}`);
+}
+
+function explainRemoval({ node, peers, removePeer }: MemberState): Record<string, string | undefined> {
+  if (removePeer === undefined) return {};
+  return {
+    'removePeer.id': peers.find(({ name }) => name === node)?.id,
+    'removePeer.checks': typeof removePeer === 'string' ? `unknown: ${removePeer}` : verdict(removePeer),
+  };
 }

@@ -44,6 +44,8 @@ export interface QueryContext {
   readonly connection: ClusterConnection;
   readonly nodes: NodeFinder;
   readonly trace?: ((trace: MemberTrace) => void) | undefined;
+  /** Whether the checks of `removePeer` are made, which most commands do not need. */
+  readonly checksRemoval?: boolean;
   /** Resolves with whether EC2 and the instances show that most members are down. Omit if they are not queried. */
   readonly isMajorityDown?: Promise<boolean> | undefined;
 }
@@ -177,9 +179,7 @@ async function collect(
   const { member } = respondent;
   const isWanted = (section: Section): boolean =>
     canAnswer(description, respondent, section) &&
-    (focus === undefined ||
-      (section === 'caughtUp' && focus.returning.includes(member.node)) ||
-      (section === 'safeToStop' && focus.stopping.includes(member.node)));
+    (section === 'removePeer' ? context.checksRemoval === true : isInFocus(focus, section, member.node));
   const read = isWanted('caughtUp') || isWanted('safeToStop') ? description.marker?.read : undefined;
   const [more, marker, ...bySection] = await Promise.all([
     further.ask(
@@ -197,6 +197,14 @@ async function collect(
   if (description.leader === undefined && description.member !== undefined && hasAnswered(collected))
     context.nodes.noteId(member.node, valueAt(toAnswers(collected), description.member) ?? '');
   return collected;
+}
+
+function isInFocus(focus: ObservationFocus | undefined, section: Section, node: string): boolean {
+  return (
+    focus === undefined ||
+    (section === 'caughtUp' && focus.returning.includes(node)) ||
+    (section === 'safeToStop' && focus.stopping.includes(node))
+  );
 }
 
 /** A member that is starting or keeps crashing would leave the calls about its data unanswered. A check that is not made does not hold. */

@@ -23,6 +23,7 @@ export function judgeSection(
   const answers = addVersion(description, toAnswers(respondent));
   const redact = (text: string): string => respondent.member.redact(text);
   if (section === 'data') return judgeDataSection(description, answers, respondent);
+  if ('stop' in given) return { removePeer: failedChecks(given, answers).map(redact) };
   if ('done' in given) {
     const result = testCondition(answers, given.done);
     return {
@@ -75,7 +76,7 @@ function judgeUnchecked(
 ): Partial<MemberState> {
   if (section === 'safeToUpgrade') return { safeToUpgrade: safeToUpgrade?.checks.map(() => because) ?? [] };
   if (section === 'data') return { data: reportUncheckedData(because) };
-  if (section === 'finalize') return { finalize: because };
+  if (section === 'finalize' || section === 'removePeer') return { [section]: because };
   const listsDowntime = section === 'safeToStop' && safeToStop?.downtime !== undefined;
   return { [section]: [because], ...(listsDowntime && { whyDowntimeUnknown: because }) };
 }

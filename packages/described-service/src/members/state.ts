@@ -8,7 +8,7 @@ import {
   quorumOf,
 } from '@moult/rolling-upgrade/internal';
 import type { Description } from '../format/description.js';
-import type { Answers } from '../format/expression.js';
+import { type Answers, valueAt } from '../format/expression.js';
 import type { NodeFinder } from './addresses.js';
 import type { Respondent } from './collect.js';
 import {
@@ -23,6 +23,15 @@ import type { CallInput } from './member.js';
 import type { MissingPaths } from './missing-paths.js';
 import { findNoQuorum } from './no-quorum.js';
 
+/** An entry of a member's `voters` or `nonVoters`. */
+export interface ListedPeer {
+  /** Its node, or else the entry without secrets. */
+  readonly name: string;
+  readonly entry: string;
+  /** The value of `removePeer.id`, if that has exactly one. */
+  readonly id: string | undefined;
+}
+
 /**
  * The state of a member that has answered every status call. Its peers are given by node name, or as reported if their address matches no
  * node.
@@ -31,6 +40,8 @@ export interface MemberState extends Omit<Reported, 'leader'> {
   readonly kind: 'answered';
   readonly node: string;
   readonly leader: string | null;
+  /** Its voters and non-voters. */
+  readonly peers: readonly ListedPeer[];
   /** Present if the service has no leader. */
   readonly isLeaderless?: true;
   /** The reasons why the member is not healthy; empty if it is. */
@@ -43,6 +54,8 @@ export interface MemberState extends Omit<Reported, 'leader'> {
   readonly caughtUp?: readonly string[];
   /** For each check of `safeToUpgrade`, why it does not hold, or null. Omitted if they were not made. */
   readonly safeToUpgrade?: readonly (string | null)[];
+  /** The reasons why it cannot be replaced, or why they are unknown. Omitted if it was not checked. */
+  readonly removePeer?: readonly string[] | string;
   /** The items of `safeToStop.downtime`. Omitted if they were not listed. */
   readonly downtime?: readonly Downtime[];
   /** Present if listing them has failed. */
@@ -77,10 +90,12 @@ export async function deriveState(
   const { member } = respondent;
   const { node } = member;
   const reported = extractReported(description, answers, member.values.get('address') ?? '');
-  const voters: string[] = [];
-  // Resolve the voters' names one at a time, because each lookup may run a command on the instance.
-  for (const voter of reported.voters)
-    voters.push(nodes.findById(voter) ?? (await nodes.find(voter, member, input)) ?? member.redact(voter));
+  const peers: ListedPeer[] = [];
+  // Resolve the peers' names one at a time, because each lookup may run a command on the instance.
+  for (const entry of [...reported.voters, ...(reported.nonVoters ?? [])]) {
+    const name = nodes.findById(entry) ?? (await nodes.find(entry, member, input)) ?? member.redact(entry);
+    peers.push({ name, entry, id: findPeerId(description, answers, entry) });
+  }
   const leader = (await nodes.find(reported.leader, member, input)) ?? null;
   const address = leader === null ? undefined : nodes.addressOf(leader);
   const values = new Map([
@@ -99,7 +114,7 @@ export async function deriveState(
     kind: 'answered',
     node,
     leader,
-    voters,
+    ...namePeers(reported, peers),
     rows,
     unmet,
     ...(description.leader === undefined && ({ isLeaderless: true } as const)),
@@ -107,6 +122,22 @@ export async function deriveState(
   const symptoms = listProblems(state, member.redact(reported.leader), connection.nodes.length);
   const noQuorum = symptoms.length === 0 ? [] : findNoQuorum(description, respondent.replies);
   return { ...state, problems: [...listUnitProblems(respondent), ...noQuorum, ...symptoms] };
+}
+
+function findPeerId({ removePeer }: Description, answers: Answers, peer: string): string | undefined {
+  return removePeer?.id === undefined ? undefined : valueAt({ ...answers, peer }, removePeer.id);
+}
+
+function namePeers(
+  { voters, nonVoters }: Reported,
+  peers: readonly ListedPeer[],
+): Pick<MemberState, 'nonVoters' | 'peers' | 'voters'> {
+  const names = peers.map(({ name }) => name);
+  return {
+    peers,
+    voters: names.slice(0, voters.length),
+    ...(nonVoters && { nonVoters: names.slice(voters.length) }),
+  };
 }
 
 /**

@@ -64,6 +64,7 @@ const releasedDigests: Readonly<Record<string, readonly string[]>> = {
     'f5287b8897261626be2ece3b1e58c7fbc9e05d6f3315383852ba916238088f58',
     '2eb282d090b8cbf3c948cb6164512d0da44c8a50db5472b6eefd67ba87ec6773',
     'c1691a4589f90a33310697417f99a098b792173a8ba3ab2dd51208ff93f7b7a0',
+    '1abb1bf7a001db7476fae31f88cf2b2ba496d1770a8dabd17fd38941d01b0b58',
   ],
   zookeeper: [
     'e0794a34c4542034ceb479c49f76dd5fef82e3714e09b78dcda4bc4d8b933f1c',

@@ -63,6 +63,7 @@ import { throttlingInvariants } from './data/throttling.js';
 import { volumeInvariants } from './data/volumes.js';
 import { drillInvariants } from './data/drill.js';
 import { monitoringInvariants } from './data/monitoring.js';
+import { peerRemovalInvariants } from './data/peer-removal.js';
 import { restartInvariants } from './data/restarts.js';
 import { verifiedWriteInvariants } from './data/verified-writes.js';
 import { workloadInvariants } from './data/workloads.js';
@@ -163,6 +164,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...logicalSlotInvariants,
   ...onlyCopyInvariants,
   ...verifiedWriteInvariants,
+  ...peerRemovalInvariants,
   ...consulAgentInvariants,
   ...prunedImageInvariants,
   ...imageInvariants,

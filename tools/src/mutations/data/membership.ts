@@ -65,8 +65,8 @@ export const membershipInvariants: readonly DataInvariant[] = [
       {
         rule: 'a Consul server leaves gossip before Raft',
         file: `${consul}.ts`,
-        find: 'if (await isAlive(context)) throw',
-        put: 'if (false) throw',
+        find: 'throw new Error(`${node.name} has not left gossip yet`)',
+        put: 'void 0',
         test: [`${consul}.test.ts`, 'alive in gossip'],
       },
     ],

@@ -1,39 +1,8 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { baseImageId, olderBaseImageId } from './base-image.js';
-import { LocalCloud } from './cloud.js';
 import type { MachineSummary } from './machine-list.js';
-import type { StartOptions } from './options.js';
-import { createMemoryHost } from './machines/memory-host.js';
+import { createFixture, type Fixture, inMemory } from './testing/terraform-fixture.js';
 import { instanceConfiguration } from './testing/terraform-instance-configuration.js';
-import { openTerraform } from './testing/terraform.js';
-
-/** A cloud and a Terraform working directory that targets it. */
-interface Fixture extends AsyncDisposable {
-  readonly cloud: LocalCloud;
-  /** Runs a command, which must succeed. */
-  readonly done: (...args: string[]) => Promise<void>;
-}
-
-async function createFixture(host: StartOptions['host']): Promise<Fixture> {
-  const registryDir = await mkdtemp(join(tmpdir(), 'local-cloud-terraform-'));
-  const cloud = await LocalCloud.start({ registryDir, seed: 4, ...(host === undefined ? {} : { host }) });
-  const terraform = await openTerraform(cloud, instanceConfiguration(cloud));
-  return {
-    cloud,
-    done: async (...args) => {
-      const { code, output } = await terraform(...args);
-      expect(code, output).toBe(0);
-    },
-    async [Symbol.asyncDispose]() {
-      await cloud[Symbol.asyncDispose]();
-      await terraform[Symbol.asyncDispose]();
-      await rm(registryDir, { recursive: true });
-    },
-  };
-}
 
 const variables = (name: string, image: string) => ['-var', `name=${name}`, '-var', `image=${image}`];
 
@@ -49,12 +18,12 @@ async function applied({ cloud, done }: Fixture, name: string, image: string): P
 
 test.each([
   ['real machines', undefined],
-  ['a host in memory', () => Promise.resolve(createMemoryHost())],
+  ['a host in memory', inMemory],
 ] as const)(
   'Terraform makes an instance with its volume, changes it in place, replaces it at the same address, and destroys it: %s',
   { timeout: 900_000 },
   async (what, host) => {
-    await using fixture = await createFixture(host);
+    await using fixture = await createFixture(host, instanceConfiguration);
     const { cloud, done } = fixture;
     const began = performance.now();
     await done('init', '-input=false');

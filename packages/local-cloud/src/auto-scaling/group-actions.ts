@@ -33,6 +33,9 @@ const settings = {
   HealthCheckType: oneOf('EC2', 'ELB').optional(),
   HealthCheckGracePeriod: integer(0, 2 ** 31 - 1).optional(),
   TerminationPolicies: memberList(oneOf('Default')),
+  AvailabilityZoneDistribution: z
+    .strictObject({ CapacityDistributionStrategy: oneOf('balanced-best-effort') })
+    .optional(),
   // Accepted only because Terraform always sends this parameter.
   NewInstancesProtectedFromScaleIn: z
     .literal('false', 'The local cloud has no scale-in protection.')

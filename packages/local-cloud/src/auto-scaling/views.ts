@@ -21,6 +21,9 @@ export function groupXml(group: ScalingGroup): XmlNode {
     HealthCheckGracePeriod: graceSeconds,
     TerminationPolicies: { member: ['Default'] },
     NewInstancesProtectedFromScaleIn: false,
+    // Without these two defaults, Terraform regards them as changed in every update of the group.
+    AvailabilityZoneDistribution: { CapacityDistributionStrategy: 'balanced-best-effort' },
+    CapacityReservationSpecification: { CapacityReservationPreference: 'default' },
     SuspendedProcesses: { member: [...group.suspended].map((ProcessName) => ({ ProcessName })) },
     Instances: {
       member: [...group.instances.values()].map((instance) => ({

@@ -3,6 +3,10 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import {
+  CreateLaunchConfigurationCommand,
+  DescribeLaunchConfigurationsCommand,
+} from '@aws-sdk/client-auto-scaling';
+import {
   CreateLaunchTemplateCommand,
   CreateVpcCommand,
   DescribeVpcsCommand,
@@ -12,7 +16,9 @@ import { expect, test } from 'vitest';
 import { removeLeftRuns } from './left-runs.js';
 import { run, runKey } from './ledger.js';
 import { makePlace } from './place.js';
+import { nameAfterRun } from './remove-groups.js';
 import { runName } from './run-name.js';
+import { createGroup } from './scaling-group.js';
 import { openTarget, type Target } from './target.js';
 import { catchRefusal } from './wait.js';
 
@@ -59,7 +65,7 @@ async function conformance(target: Target, ...flags: readonly string[]) {
   return { code, said: `${out}${err}` };
 }
 
-test("a killed run's resources are removed, including those tagged by a template, but no others", async () => {
+test("a killed run's resources are removed, including its groups and instances from a template, but no others", async () => {
   await using target = await openTarget('memory');
   const theirs = await strangers(target);
   const place = await makePlace(target, 64);
@@ -67,9 +73,23 @@ test("a killed run's resources are removed, including those tagged by a template
   const LaunchTemplateData = { InstanceType: 't3.small' as const };
   await target.ec2.send(new CreateLaunchTemplateCommand({ LaunchTemplateName, LaunchTemplateData }));
   await place.runUp({ LaunchTemplate: { LaunchTemplateName } });
+  const LaunchConfigurationName = nameAfterRun('left');
+  const small = { ImageId: target.imageId, InstanceType: 't3.small' };
+  for (const name of [LaunchConfigurationName, 'theirs'])
+    await target.scaling.send(
+      new CreateLaunchConfigurationCommand({ ...small, LaunchConfigurationName: name }),
+    );
+  const group = await createGroup(target, 'left', {
+    LaunchConfigurationName,
+    VPCZoneIdentifier: place.subnetId,
+  });
+  await group.waitFor('InService');
   expect(await vpcs(target)).toHaveLength(3);
   expect(await removeLeftRuns(target, (one) => runName(one) === run)).toEqual([run]);
   expect(await vpcs(target)).toEqual(theirs);
+  expect(await group.describe()).toBeUndefined();
+  const { LaunchConfigurations } = await target.scaling.send(new DescribeLaunchConfigurationsCommand({}));
+  expect(LaunchConfigurations).toMatchObject([{ LaunchConfigurationName: 'theirs' }]);
   expect(await catchRefusal(place.run())).not.toBe('no error');
 });
 

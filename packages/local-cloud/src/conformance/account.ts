@@ -1,5 +1,6 @@
 import { createInterface } from 'node:readline/promises';
 import { parseArgs } from 'node:util';
+import { AutoScalingClient } from '@aws-sdk/client-auto-scaling';
 import { EC2Client } from '@aws-sdk/client-ec2';
 import { IAMClient } from '@aws-sdk/client-iam';
 import { GetCallerIdentityCommand, STSClient } from '@aws-sdk/client-sts';
@@ -52,7 +53,11 @@ async function main(): Promise<number> {
   }
   const world = { now: Date.now(), here, lives: processLives };
   const removed = await removeLeftRuns(
-    { ec2: new EC2Client({ region }), iam: new IAMClient({ region }) },
+    {
+      ec2: new EC2Client({ region }),
+      scaling: new AutoScalingClient({ region }),
+      iam: new IAMClient({ region }),
+    },
     (run) => (values.after === true ? runName(run) === runName(thisRun) : isOver(run, world)),
   );
   // With `--after`, do not report removals: EC2 still lists the tags of resources that the tests just deleted, so they would look like

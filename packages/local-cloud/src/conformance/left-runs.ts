@@ -1,3 +1,4 @@
+import type { AutoScalingClient } from '@aws-sdk/client-auto-scaling';
 import {
   DescribeInstancesCommand,
   DescribeKeyPairsCommand,
@@ -14,30 +15,34 @@ import {
 } from '@aws-sdk/client-iam';
 import { kindOf, type Made, nothingMade, rolePath, runKey } from './ledger.js';
 import { isGone, removeAll } from './remove-all.js';
+import { removeGroupsOfRuns } from './remove-groups.js';
 import { parseRunName, type Run } from './run-name.js';
 
 /** Clients for the account in which the conformance runs took place. */
 export interface Account {
   readonly ec2: EC2Client;
+  readonly scaling: AutoScalingClient;
   readonly iam: IAMClient;
 }
 
 /** Removes the resources of finished runs and returns the runs' names. Rejects if a resource cannot be removed. */
 export async function removeLeftRuns(
-  { ec2, iam }: Account,
+  { ec2, scaling, iam }: Account,
   isOver: (run: Run) => boolean,
 ): Promise<readonly string[]> {
   const isLeft = (name: string): boolean => {
     const run = parseRunName(name);
     return run !== undefined && isOver(run);
   };
+  // Groups go first, because they would replace terminated instances.
+  const groups = await removeGroupsOfRuns(scaling, isLeft);
   const runs = [...(await listResourcesByRun(ec2))].filter(([name]) => isLeft(name));
   for (const [, made] of runs) {
     await addUntagged(ec2, made);
     await removeAll(ec2, made);
   }
   const roles = await removeRoles(iam, isLeft);
-  return [...new Set([...runs.map(([name]) => name), ...roles])];
+  return [...new Set([...runs.map(([name]) => name), ...groups, ...roles])];
 }
 
 /** Lists the tagged resources of every run, by run name. */

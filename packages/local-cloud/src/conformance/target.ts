@@ -1,3 +1,4 @@
+import { AutoScalingClient } from '@aws-sdk/client-auto-scaling';
 import { DescribeImagesCommand, EC2Client } from '@aws-sdk/client-ec2';
 import { IAMClient } from '@aws-sdk/client-iam';
 import { S3Client } from '@aws-sdk/client-s3';
@@ -15,6 +16,7 @@ export type TargetKind = 'local' | 'memory' | 'aws' | 'moto';
 export interface Target extends AsyncDisposable {
   readonly kind: TargetKind;
   readonly ec2: EC2Client;
+  readonly scaling: AutoScalingClient;
   readonly iam: IAMClient;
   readonly s3: S3Client;
   readonly sts: STSClient;
@@ -149,11 +151,12 @@ interface ClientConfig {
   readonly credentials?: { readonly accessKeyId: string; readonly secretAccessKey: string };
 }
 
-function clients(config: ClientConfig): Pick<Target, 'ec2' | 'iam' | 's3' | 'sts' | 'ledger'> {
+function clients(config: ClientConfig): Pick<Target, 'ec2' | 'scaling' | 'iam' | 's3' | 'sts' | 'ledger'> {
   const ec2 = new EC2Client(config);
   return {
     ec2,
     ledger: keepLedger(ec2),
+    scaling: new AutoScalingClient(config),
     iam: new IAMClient(config),
     s3: new S3Client(config),
     sts: new STSClient(config),

@@ -94,7 +94,16 @@ export type { CheckPoint, PlannedCheck } from './model/check.js';
 export type { Outcome } from './perform/outcome.js';
 export type { RunEnd, RunEvent, StopSignal } from './perform/events.js';
 export type { Call } from './perform/call.js';
-export type { Attachments, Clock, EffectOf, Observer, Guests, Machines, Restarts } from './perform/ports.js';
+export type {
+  Attachments,
+  Clock,
+  EffectOf,
+  Observer,
+  Guests,
+  Machines,
+  Restarts,
+  ScalingGroup,
+} from './perform/ports.js';
 export { dataLossOf } from './plan/data-loss.js';
 export { type NodeTarget, nodeTargetSchema } from './model/node-targets.js';
 export type { Diagnosis } from './plan/diagnosis.js';
@@ -112,3 +121,12 @@ export {
 } from './model/failures.js';
 export type { ObservedUnits, RestartOptions } from './model/in-place.js';
 export { keepsInstances } from './model/release.js';
+export type { GroupEffect } from './journal/effect.js';
+export { listCurrentNodes, nameLatestMember } from './journal/successors.js';
+export {
+  countSurplus,
+  type GroupInstance,
+  groupProcesses,
+  isLeaving,
+  type ObservedScalingGroup,
+} from './model/scaling-group.js';

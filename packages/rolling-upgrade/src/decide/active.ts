@@ -1,20 +1,19 @@
 import { leaderOf } from '../model/health.js';
 import { closing, opening, type StepName, type Subject } from '../model/step-name.js';
 import type { Move } from '../plan/plan.js';
-import type { Effect, Result } from '../journal/effect.js';
 import type { Halt } from '../journal/halt.js';
-import type { Verdict } from '../journal/verdict.js';
 import { hasPassed, subjectOf } from '../journal/progress.js';
 import { isLeftToRollback } from './abort-root.js';
 import { isCreationAbandoned } from './abort-wait.js';
+import { type Active, bind, clusterEnd, inTurn } from './bound-step.js';
 import { halfConverted, nodeWithoutMachine } from './data-site.js';
+import { hasBegunRemoval, keepsOldMember } from './group-site.js';
 import { isWithdrawn } from './membership.js';
 import { isSafePoint } from './safe-point.js';
 import { hasTriedLaunch, mayLaunchAhead } from './launch-ahead.js';
 import {
   moveOf,
   movesOf,
-  type NodeSite,
   nodeSite,
   type Site,
   type Situation,
@@ -25,40 +24,8 @@ import {
 import { findNodeToUnprepare, unpreparingSteps, withNodeCalls } from './steps/calls.js';
 import { withRebuild } from './steps/rebuild.js';
 import { joiningSteps, leavingSteps, withdrawingSteps } from './steps/resize.js';
-import {
-  abortingSteps,
-  aheadUntil,
-  backTo,
-  closingSteps,
-  listNodeSteps,
-  openingSteps,
-  returningSteps,
-} from './strategies.js';
-
-/** A node (or the cluster) that may make progress now, and a step that it may take. `step` is null once all its steps have passed. */
-export interface Active {
-  readonly subject: Subject;
-  readonly step: BoundStep | null;
-  /**
-   * `ahead`: the node's new instance is launched while an earlier node is still being replaced. Its failures halt the run only when this
-   * node becomes the current one.
-   */
-  readonly turn: 'now' | 'ahead';
-}
-
-/** A step bound to the node and situation that it applies to. */
-export interface BoundStep {
-  readonly name: StepName;
-  readonly seen: Step<Site>['seen'];
-  readonly acts: Step<Site>['acts'];
-  readonly shownBy: Step<Site>['shownBy'];
-  readonly before: () => readonly Verdict[];
-  readonly act: () => Effect | null;
-  readonly after: () => readonly Verdict[];
-  readonly finds: () => Result | undefined;
-  readonly late: () => Verdict | undefined;
-  readonly move: Move | null;
-}
+import { afterWithdrawal, withdrawalSteps } from './steps/withdraw-successor.js';
+import { abortingSteps, aheadUntil, backTo, listNodeSteps, returningSteps } from './strategies.js';
 
 /** Whether the operator has asked to stop at the next safe point. */
 export type StopRequest = 'none' | 'safe-point';
@@ -70,7 +37,11 @@ export function active(situation: Situation, stop: StopRequest): readonly Active
   // A half-converted cluster cannot work, so the conversion continues even after a stop, pause or abort.
   const half = halfConverted(situation);
   if (half !== null) return recoverySteps(situation) ?? [clusterEnd(situation, half)];
-  if (phase.kind === 'aborting') return chooseAbortSteps(situation, phase.after);
+  if (phase.kind === 'aborting')
+    return (situation.plan.strategy === 'group' ? chooseGroupAbortSteps : chooseAbortSteps)(
+      situation,
+      phase.after,
+    );
   const settling = phase.kind === 'paused' || stop === 'safe-point';
   if (progress.undos === undefined) return chooseSteps(situation, settling);
   const prepared = findNodeToUnprepare(
@@ -158,6 +129,23 @@ function chooseAbortSteps(situation: Situation, halt: Halt | null): readonly Act
   return isLeaving ? inTurn(situation, move, withdrawingSteps, 'now') : whileAborting(situation);
 }
 
+/** From this abort on, a halt in a group's node ends the run with that node as it is. The earlier ones try again. */
+const lastAbort = 3;
+
+/** An abort leaves an Auto Scaling group with one instance for the current node: the old one, unless its member may have left already. */
+function chooseGroupAbortSteps(situation: Situation, halt: Halt | null): readonly Active[] {
+  const { plan, progress } = situation;
+  const move = plan.moves.find(({ node }) => subjectOf(progress, node).stage === 'out');
+  const isCleaningUp =
+    move?.node === halt?.subject &&
+    (hasBegunRemoval(situation, move?.node ?? '') || withdrawalSteps.some(({ name }) => name === halt?.step));
+  if (move !== undefined && !(isCleaningUp && (progress.aborts ?? 0) >= lastAbort))
+    return whole(situation, move);
+  const ending = remainingAbortSteps(abortingSteps(plan), halt);
+  const isOver = ending.every((step) => hasPassed(progress, closing, step.name));
+  return isOver ? [] : [clusterEnd(situation, closing, ending)];
+}
+
 /** `undo-calls` is not skipped as a whole, because it skips only the call that has failed. */
 function remainingAbortSteps(steps: readonly Step<Site>[], after: Halt | null): readonly Step<Site>[] {
   const isSkipping = after?.subject === closing && after.step !== 'undo-calls';
@@ -201,6 +189,7 @@ function isUnsettled({ plan, progress, observation }: Situation, node: string): 
 
 function whole(situation: Situation, move: Move): readonly Active[] {
   const { strategy, resize } = situation.plan;
+  if (strategy === 'group') return chooseGroupSteps(situation, move);
   if (isWithdrawn(situation, move)) return inTurn(situation, move, withdrawingSteps, 'now');
   if (resize !== undefined)
     return inTurn(situation, move, move.change === 'join' ? joiningSteps : leavingSteps, 'now');
@@ -217,6 +206,15 @@ function whole(situation: Situation, move: Move): readonly Active[] {
   );
 }
 
+function chooseGroupSteps(situation: Situation, move: Move): readonly Active[] {
+  if (hasPassed(situation.progress, move.node, 'exit-standby'))
+    return [
+      { subject: move.node, turn: 'now', step: bind(afterWithdrawal, nodeSite(situation, move), move) },
+    ];
+  const steps = keepsOldMember(situation, move.node) ? withdrawalSteps : listNodeSteps(situation.plan);
+  return inTurn(situation, move, steps, 'now');
+}
+
 function until(situation: Situation, move: Move, end: StepName): readonly Active[] {
   const steps = situation.plan.resize === undefined ? listNodeSteps(situation.plan) : joiningSteps;
   return inTurn(
@@ -228,57 +226,4 @@ function until(situation: Situation, move: Move, end: StepName): readonly Active
     ),
     'ahead',
   );
-}
-
-function inTurn(
-  situation: Situation,
-  move: Move,
-  steps: readonly Step<NodeSite>[],
-  turn: Active['turn'],
-): readonly Active[] {
-  const here = nodeSite(situation, move);
-  const open = openSteps(here, steps);
-  if (open.length === 0) return [{ subject: move.node, turn, step: null }];
-  return open.map((step) => ({ subject: move.node, turn, step: bind(step, here, move) }));
-}
-
-function clusterEnd(
-  situation: Situation,
-  subject: typeof opening,
-  steps: readonly Step<Site>[] = (subject === opening ? openingSteps : closingSteps)(situation.plan),
-): Active {
-  const here: Site = { ...situation, subject };
-  const [next] = openSteps(here, steps);
-  return {
-    subject,
-    turn: 'now',
-    step: next === undefined ? null : bind(next, here, null),
-  };
-}
-
-/** The first step that has not passed, plus any later steps that may run in parallel with it. */
-function openSteps<Here extends Site>(here: Here, steps: readonly Step<Here>[]): readonly Step<Here>[] {
-  const states = subjectOf(here.progress, here.subject).steps;
-  const passed = (name: StepName): boolean => states[name]?.kind === 'passed';
-  const [first, ...later] = steps.filter((step) => !passed(step.name));
-  if (first === undefined) return [];
-  const parallel = later.filter(({ begins }) => begins !== undefined && passed(begins));
-  // Steps that begin early, such as the volume attach, are listed last. A rejected call skips the steps after it, so attach retries would
-  // otherwise delay the address move.
-  return [first, ...parallel, ...later.filter(({ beginsEarly }) => beginsEarly?.(here) === true)];
-}
-
-function bind<Here>(step: Step<Here>, here: Here, move: Move | null): BoundStep {
-  return {
-    name: step.name,
-    seen: step.seen,
-    acts: step.acts,
-    shownBy: step.shownBy,
-    move,
-    before: () => step.before.map((gate) => gate(here)),
-    act: () => step.act(here),
-    after: () => step.after.map((gate) => gate(here)),
-    finds: () => step.finds?.(here),
-    late: () => step.late?.(here),
-  };
 }

@@ -3,7 +3,7 @@ import type { Effect } from '../journal/effect.js';
 import { attemptOf, type StepState, subjectOf } from '../journal/progress.js';
 import { notApplicable, notYet, type Verdict } from '../journal/verdict.js';
 import { spanText } from '../model/time-text.js';
-import type { Active, BoundStep } from './active.js';
+import type { Active, BoundStep } from './bound-step.js';
 import type { Decided, Decision, Wait, Watch } from './decision.js';
 import { deadlineOf, isOverdue } from './deadline.js';
 import { replacementLives } from './gates/replacement.js';
@@ -84,8 +84,8 @@ function actOrWait(
   { step, state, after }: { step: BoundStep; state: StepState; after: readonly Verdict[] },
 ): Decision {
   const wanted = step.act();
-  const done = state.kind === 'acted' && (wanted === null || same(state.effect, wanted));
-  if (wanted === null || done) return stay(situation, subject, { step, state, verdicts: after });
+  if (wanted === null || isInEffect(situation, { step, state }, wanted))
+    return stay(situation, subject, { step, state, verdicts: after });
   const before = step.before();
   const open = before.every((verdict) => verdict.kind === 'holds');
   // A permanent failure, such as a corrupt snapshot, is not retried.
@@ -93,8 +93,7 @@ function actOrWait(
   if (!open || denied)
     return stay(situation, subject, { step, state, verdicts: [...before, ...after.filter(isNo)] });
   // The deadline also applies to a call that keeps being rejected.
-  if (isOverdue(situation, step.name, state))
-    return stay(situation, subject, { step, state, verdicts: after });
+  if (isLate(situation, step, state)) return stay(situation, subject, { step, state, verdicts: after });
   const attempt = attemptOf(subjectOf(situation.progress, subject), step.name);
   const again = state.kind === 'intended' && same(state.effect, wanted);
   const halt = again ? haltForFailures(situation, { subject, step: step.name, open: [] }) : null;
@@ -108,6 +107,23 @@ function actOrWait(
     effect: wanted,
     intention: again ? 'again' : 'new',
   };
+}
+
+/** A step that repeats its call waits this long (ms) for the last one to show, because cloud reads lag. */
+const repeatMs = 5_000;
+
+function isInEffect(
+  { observation }: Situation,
+  { step, state }: Omit<Underway, 'watch'>,
+  wanted: Effect,
+): boolean {
+  if (state.kind !== 'acted' || !same(state.effect, wanted)) return false;
+  return !step.repeats || observation.at - (state.answeredAt ?? state.at) < repeatMs;
+}
+
+/** A call that is repeated must not restart its step's deadline, or the step would never end. */
+function isLate(situation: Situation, { name, repeats }: BoundStep, state: StepState): boolean {
+  return isOverdue(situation, name, repeats ? { kind: 'started', at: state.at } : state);
 }
 
 /**
@@ -126,7 +142,7 @@ function stay(
   const halt = haltForFailures(situation, { subject, step: step.name, open });
   if (halt !== null) return { kind: 'halt', halt };
   if (open.length > 0) open.push(...describeWork(situation));
-  if (!isOverdue(situation, step.name, state))
+  if (!isLate(situation, step, state))
     return {
       kind: 'wait',
       waits: [{ subject, step: step.name, for: addMemberCauses(situation, subject, open) }],

@@ -1,7 +1,8 @@
 import type { Halt } from '../journal/halt.js';
 import type { Subject } from '../model/step-name.js';
 import { abortToOldRoot, withoutSilences } from './abort-root.js';
-import { type Active, active, startedExcept, type StopRequest } from './active.js';
+import { active, startedExcept, type StopRequest } from './active.js';
+import type { Active } from './bound-step.js';
 import type { Decided, Decision, Wait, Watch } from './decision.js';
 import { decideStep } from './decide-step.js';
 import { haltFor } from './halt-for.js';

@@ -7,6 +7,7 @@ import { closing, type StepName, type Subject } from '../model/step-name.js';
 import { halfConverted, listNodesWithoutVolume, needsOnlyRebuild, servesAsBefore } from './data-site.js';
 import { downgradeRefusal } from './downgrade.js';
 import { findBlockingFailures, type Waiting } from './failed-members.js';
+import { hasBegunRemoval, keepsOldMember } from './group-site.js';
 import { putCausesFirst } from './member-causes.js';
 import { moveOf, nodeSite, nodesOut, type Situation } from './site.js';
 import { whatIsSafe } from './what-is-safe.js';
@@ -67,6 +68,7 @@ function nextCommands(situation: Situation, stuck: Stuck): readonly NextCommand[
     command: 'resume',
     when: 'once the cause is fixed: the run resumes where it stopped',
   };
+  if (plan.strategy === 'group') return adviseOnGroup(situation, stuck, resume);
   const converting = adviseOnConversion(situation, { subject, step }, resume);
   if (converting !== null) return converting;
   const { stage, root } = subjectOf(progress, subject);
@@ -89,6 +91,22 @@ function nextCommands(situation: Situation, stuck: Stuck): readonly NextCommand[
   // If an upgrade halts while its first node tests the image, suggest a rollback first: resuming with a bad image would halt again.
   const isOnTrial = isSuspect && trialSteps.has(step) && plan.forms === 'no' && plan.intent === 'upgrade';
   return isOnTrial ? [rollback, resume, abort] : [...usual, rollback];
+}
+
+/** A group's run has no rollback. Until the old member's removal has begun, its abort is one for the current node. */
+function adviseOnGroup(situation: Situation, stuck: Stuck, resume: NextCommand): readonly NextCommand[] {
+  const { subject, evidence } = stuck;
+  const abort = (when: string): NextCommand => ({ command: 'abort', when });
+  if (subjectOf(situation.progress, subject).stage !== 'out') return [resume, abort('to end the run here')];
+  const retry = abort(
+    'once the cause is fixed, to try again and end the run; a third abort ends it as it is',
+  );
+  if (keepsOldMember(situation, subject)) return [retry];
+  if (hasBegunRemoval(situation, subject)) return [resume, retry];
+  const withdraw = abort(`to remove the successor, keep ${subject}, and end the run`);
+  const isSuccessorBad =
+    wouldRecur(stuck) || evidence.some(({ kind, on }) => kind === 'no' && on !== 'group-unchanged');
+  return isSuccessorBad ? [withdraw, resume] : [resume, withdraw];
 }
 
 /** Resuming would meet a failed member again, or repeat the call that has silenced one. */
@@ -125,7 +143,9 @@ function adviseOnImage(
   usual: readonly NextCommand[],
 ): readonly NextCommand[] {
   const isLacking =
-    step === 'prove' && evidence.some(({ kind, on }) => kind === 'no' && on === 'image-fits-data');
+    situation.plan.strategy !== 'group' &&
+    step === 'prove' &&
+    evidence.some(({ kind, on }) => kind === 'no' && on === 'image-fits-data');
   if (!isLacking || downgradeRefusal(nodeSite(situation, moveOf(situation.plan, subject))) === null)
     return usual;
   return [

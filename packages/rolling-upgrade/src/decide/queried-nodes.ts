@@ -3,7 +3,7 @@ import type { Observation } from '../model/observation.js';
 import type { Move, Plan } from '../plan/plan.js';
 import { hasLeader } from '../plan/traits.js';
 import { isBaking, launchesAhead } from './launch-ahead.js';
-import { nodesInHand } from './site.js';
+import { expectedMembers, nodesInHand } from './site.js';
 
 /** The nodes whose instances an observation queries: those in progress, with some exceptions. */
 export function listQueriedNodes(progress: Progress, last?: Observation): ReadonlySet<string> {
@@ -11,10 +11,17 @@ export function listQueriedNodes(progress: Progress, last?: Observation): Readon
   const begun = nodesInHand(progress);
   // Only its instance shows whether the service of a silent adopted member has failed.
   if (plan?.strategy === 'replace-root-volume') return begun.union(new Set(listSilentNodes(last)));
+  if (plan?.strategy === 'group') return new Set(listGroupNodes(plan, progress, last));
   if (plan === null || plan.forms === 'yes' || phase.kind !== 'running') return begun;
   if (isAboutToStop(plan, progress)) return new Set(plan.nodes.map(({ name }) => name));
   if (plan.strategy === 'restart') return begun.union(new Set(listSilentNodes(last)));
   return begun.difference(new Set(listBootingAhead(plan, progress)));
+}
+
+/** Before an old member is removed, every instance is asked whether its volume has stalled, as before a stop. */
+function listGroupNodes(plan: Plan, progress: Progress, last: Observation | undefined): readonly string[] {
+  const isProving = [...nodesInHand(progress)].some((node) => isBaking(progress, node));
+  return isProving ? expectedMembers({ plan, progress }) : listSilentNodes(last);
 }
 
 function listSilentNodes(seen: Observation | undefined): readonly string[] {

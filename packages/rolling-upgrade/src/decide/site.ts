@@ -9,6 +9,7 @@ import { defaultSettings } from '../model/settings.js';
 import { opening, type StepName, type Subject } from '../model/step-name.js';
 import { hasPassed, isFinished, type Progress, subjectOf } from '../journal/progress.js';
 import type { Effect, Result } from '../journal/effect.js';
+import { findSuccessor } from '../journal/successors.js';
 import type { Verdict } from '../journal/verdict.js';
 import type { Move, Plan } from '../plan/plan.js';
 import type { ServiceRules } from '../plan/service-rules.js';
@@ -82,6 +83,11 @@ export interface Step<Here> {
   readonly finds?: (here: Here) => Result;
   /** Called when the deadline expires. A `reopen` verdict repeats an earlier step; otherwise the run halts. */
   readonly late?: Gate<Here>;
+  /**
+   * Set if the same call is made again for as long as observations show that it is needed, because another program may undo it. The
+   * deadline then runs from the step's start.
+   */
+  readonly repeats?: true;
   /** `once`: one successful observation is enough. `steadily`: consecutive successes are required throughout the bake time. */
   readonly seen: 'once' | 'steadily';
 }
@@ -156,7 +162,7 @@ const shownAhead = 2;
 function nodesToShow(progress: Progress, last?: Observation): readonly string[] | undefined {
   const { plan, subjects } = progress;
   if (plan === null || plan.forms === 'yes' || plan.conversion !== undefined) return undefined;
-  if (plan.inPlace?.script !== undefined) return undefined;
+  if (plan.inPlace?.script !== undefined || plan.strategy === 'group') return undefined;
   if (plan.spares !== undefined && !hasPassed(progress, opening, 'remove-unused')) return undefined;
   const nodes = plan.moves.map(({ node }) => node);
   const inHand = nodesInHand(progress);
@@ -166,7 +172,7 @@ function nodesToShow(progress: Progress, last?: Observation): readonly string[] 
   return shown.length === 0 ? undefined : [...new Set([...shown, ...silent.map(({ node }) => node)])];
 }
 
-/** The nodes that an observation covers. A resize queries only the current members, because a driver may count the others as failed. */
+/** The nodes that an observation covers. A run that changes the members queries only the current ones, because a driver may count the others as failed. */
 export function chooseScope(
   progress: Progress,
   last?: Observation,
@@ -178,14 +184,17 @@ export function chooseScope(
   const begun = [...nodesInHand(progress)].filter(
     (node) => 'save-snapshot' in subjectOf(progress, node).steps,
   );
+  const isGroup = plan?.strategy === 'group';
   const focus = {
-    stopping: begun.filter((node) => !hasPassed(progress, node, 'take-down')),
-    returning: begun.filter((node) => 'start-service' in subjectOf(progress, node).steps),
+    stopping: begun.filter((node) => !hasPassed(progress, node, isGroup ? 'save-snapshot' : 'take-down')),
+    returning: isGroup
+      ? begun.flatMap((node) => findSuccessor(progress, node)?.name ?? [])
+      : begun.filter((node) => 'start-service' in subjectOf(progress, node).steps),
     ...(maxLag !== defaultSettings.maxLag && { maxLag }),
   };
   return {
     nodes: nodesToShow(progress, last),
-    members: plan?.resize && expectedMembers({ plan, progress }),
+    members: isGroup || plan?.resize !== undefined ? expectedMembers({ plan, progress }) : undefined,
     focus,
   };
 }
@@ -214,7 +223,7 @@ export function unfinished(situation: Pick<Situation, 'plan' | 'progress'>): rea
   return movesOf(situation).filter((move) => !isFinished(subjectOf(situation.progress, move.node)));
 }
 
-/** The members that the cluster should have now. A joining node counts once its service is being started. */
+/** The members that the cluster should have now. A joining node counts once its service is being started, and a successor once it is identified. */
 export function expectedMembers({ plan, progress }: Pick<Situation, 'plan' | 'progress'>): readonly string[] {
   if (plan.forms === 'yes') return plan.nodes.map((node) => node.name);
   const pending = new Set(
@@ -222,14 +231,16 @@ export function expectedMembers({ plan, progress }: Pick<Situation, 'plan' | 'pr
       .filter((move) => move.change === 'join' && subjectOf(progress, move.node).stage === 'before')
       .map((move) => move.node),
   );
-  return plan.nodes
+  const own = plan.nodes
     .map((node) => node.name)
     .filter((name) => !pending.has(name) && !hasPassed(progress, name, 'remove-member'));
+  if (plan.strategy !== 'group') return own;
+  return [...own, ...plan.moves.flatMap(({ node }) => findSuccessor(progress, node)?.name ?? [])];
 }
 
 /**
- * The members that are exempt from health gates: those that were unhealthy at planning time, until they are replaced, and those that the
- * current wave has taken down.
+ * The members that are exempt from health gates: those that were unhealthy at planning time, until they are replaced, those that the
+ * current wave has taken down, and one that has a successor, because its failure is cured by its removal.
  */
 export function excused({ plan, progress }: Situation): ReadonlySet<string> {
   const waiting = plan.moves.filter(
@@ -238,7 +249,13 @@ export function excused({ plan, progress }: Situation): ReadonlySet<string> {
   const inWave = plan.moves.filter(
     (move) => move.wave !== undefined && subjectOf(progress, move.node).stage === 'out',
   );
-  return new Set([...[...waiting, ...inWave].map((move) => move.node), ...(plan.excused ?? [])]);
+  const succeeded = plan.moves.filter(
+    ({ node }) => findSuccessor(progress, node) !== null && !hasPassed(progress, node, 'remove-member'),
+  );
+  return new Set([
+    ...[...waiting, ...inWave, ...succeeded].map((move) => move.node),
+    ...(plan.excused ?? []),
+  ]);
 }
 
 /**

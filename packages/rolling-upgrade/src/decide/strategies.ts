@@ -30,6 +30,7 @@ import {
   takeDownInPlace,
   testRoot,
 } from './steps/root.js';
+import { groupSteps } from './steps/scaling-group.js';
 
 /**
  * The steps that replace one node, by strategy. A new node takes the same steps; those with nothing to stop, detach or terminate pass
@@ -80,6 +81,7 @@ const strategies: Readonly<Record<Exclude<StrategyName, 'restart'>, readonly Ste
     completeSnapshot,
     retireOldRoot,
   ],
+  group: groupSteps,
 };
 
 /** The steps of one node under a strategy. */
@@ -141,5 +143,10 @@ export function closingSteps(plan: Plan): readonly Step<Site>[] {
 
 /** The cluster-wide steps that end an aborted run. */
 export function abortingSteps(plan: Plan): readonly Step<Site>[] {
-  return [removeUnused, ...runCallSteps(plan, 'aborting'), restoreGuard];
+  // A group's successors are withdrawn by steps of their own.
+  return [
+    ...(plan.strategy === 'group' ? [] : [removeUnused]),
+    ...runCallSteps(plan, 'aborting'),
+    restoreGuard,
+  ];
 }

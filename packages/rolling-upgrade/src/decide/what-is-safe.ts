@@ -6,6 +6,7 @@ import type { Move } from '../plan/plan.js';
 import { healthyMember } from '../plan/traits.js';
 import { halfConverted } from './data-site.js';
 import { unfenced } from './gates/fenced.js';
+import { findInstance, listNewInstances } from './group-site.js';
 import {
   expectedMembers,
   oldInstances,
@@ -79,6 +80,7 @@ function ofNodes(situation: Situation, subject: Subject): readonly string[] {
     return [
       `No node is replaced, and ${node.volume} of ${node.name} is kept. An abort leaves the cluster at the size that it has reached.`,
     ];
+  if (plan.strategy === 'group') return ofGroup(situation, move);
   const own = plan.strategy === 'restart' ? ofRestart(situation, subject) : ofNode(situation, node, move);
   return [...own, ...outToo];
 }
@@ -92,6 +94,18 @@ function describeOthers(situation: Situation): string {
   return down.length === 0
     ? 'No node is out.'
     : `The run has stopped no node. Not healthy: ${down.join(', ')}.`;
+}
+
+function ofGroup(situation: Situation, { node, from }: Move): readonly string[] {
+  const { plan, progress, observation } = situation;
+  const isVoter = isHealthyVoter(observation, node, plan.settings.freshMs);
+  const lifecycle = findInstance(situation, from)?.lifecycle ?? 'no longer in the group';
+  const successors = listNewInstances(situation).map(({ id }) => id);
+  const state = isVoter ? 'is a healthy voter' : 'is not healthy';
+  return [
+    `${node} ${hasPassed(progress, node, 'remove-member') ? 'has left the cluster' : state}, and its instance ${from ?? ''} is ${lifecycle}.`,
+    successors.length === 0 ? 'It has no successor.' : `Its successor is on ${successors.join(', ')}.`,
+  ];
 }
 
 function ofRestart({ plan, progress, observation }: Situation, node: string): readonly string[] {

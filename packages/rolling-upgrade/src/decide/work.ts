@@ -2,6 +2,7 @@ import { subjectOf } from '../journal/progress.js';
 import { answerOf, leaderIndexOf } from '../model/health.js';
 import type { MemberWork } from '../model/observation.js';
 import type { Move } from '../plan/plan.js';
+import { toSuccessorSite } from './group-site.js';
 import { guestOf, movesOf, type NodeSite, nodeSite, type Situation } from './site.js';
 
 /** A rebuild advances in steps of this many MiB, so that a growing log file does not count as progress. */
@@ -20,7 +21,7 @@ export function findWork(situation: Situation): readonly MemberWork[] {
   if (progress.phase.kind === 'aborting' || !out.every(({ node }) => isLive(node))) return [];
   const proving = out
     .filter(({ node }) => ['promote-member', 'prove'].some((step) => step in subjectOf(progress, node).steps))
-    .map((move) => nodeSite(situation, move));
+    .map((move) => toSuccessorSite(nodeSite(situation, move)));
   return [
     ...(observation.service.work ?? []).filter(({ node }) => isLive(node)),
     ...proving.flatMap(measureCopy),
@@ -35,22 +36,22 @@ function copiesData({ rebuild, change }: Move): boolean {
 /** Measures a copy by its volume, because most services answer no query while they copy the data. */
 function measureCopy(here: NodeSite): readonly MemberWork[] {
   const disk = guestOf(here)?.disks?.data;
-  if (!copiesData(here.move) || disk === undefined) return [];
+  if (!(copiesData(here.move) || here.plan.strategy === 'group') || disk === undefined) return [];
   const done = Math.floor((disk.bytes - disk.freeBytes) / 2 ** 20 / stepMiB);
-  return [{ node: here.subject, task: 'copy', done, says: `${String(done * stepMiB)} MiB on its volume` }];
+  return [{ node: here.node.name, task: 'copy', done, says: `${String(done * stepMiB)} MiB on its volume` }];
 }
 
 /** Measures the lag and not the position, because a member that is slower than the writes never catches up. */
 function measureCatchUp({
   plan: { nodes, settings },
   observation,
-  subject,
+  node: { name: member },
 }: NodeSite): readonly MemberWork[] {
   const positionOf = (node: string): number | undefined =>
     answerOf(observation, node, settings.freshMs)?.appliedIndex;
   const standard =
     leaderIndexOf(observation, settings.freshMs) ??
     Math.max(...nodes.map(({ name }) => positionOf(name) ?? 0));
-  const lag = standard - (positionOf(subject) ?? Infinity);
-  return lag > settings.maxLag ? [{ node: subject, task: 'catch up', done: -lag, says: 'catching up' }] : [];
+  const lag = standard - (positionOf(member) ?? Infinity);
+  return lag > settings.maxLag ? [{ node: member, task: 'catch up', done: -lag, says: 'catching up' }] : [];
 }

@@ -8,6 +8,19 @@ export type RootSource =
   /** An earlier root volume of the same instance, attached again. */
   | { readonly kind: 'volume'; readonly volume: string };
 
+/** A change to an Auto Scaling group, or to the members in it. Only `exit-standby` and `resize-group` change the group's sizes. */
+export type GroupEffect =
+  | { readonly kind: 'enter-standby'; readonly instance: string }
+  | { readonly kind: 'exit-standby'; readonly instance: string }
+  /** Lets an instance pass the launch hooks at which it waits. */
+  | { readonly kind: 'complete-hooks'; readonly instance: string }
+  | { readonly kind: 'terminate-in-group'; readonly instance: string }
+  /** Suspends every other process, and then resumes this one. */
+  | { readonly kind: 'resume-process'; readonly process: 'Launch' | 'Terminate' }
+  | { readonly kind: 'resize-group'; readonly min: number; readonly desired: number }
+  /** Removes the peer at an address from the cluster. With `instance`, it also stops the member that runs there. */
+  | { readonly kind: 'remove-peer'; readonly address: string; readonly instance?: string };
+
 /**
  * A change to the infrastructure or the service, as plain data. Every effect is idempotent. `root` names the instance's current root
  * volume, and is set only under `replace-root-volume`, where SSH host keys are pinned per root volume.
@@ -90,6 +103,7 @@ export type Effect =
   /** Reboots the instance, unless that has happened since its boot `boot`. */
   | { readonly kind: 'reboot'; readonly instance: string; readonly boot: string }
   | { readonly kind: 'terminate'; readonly instance: string }
+  | GroupEffect
   | {
       readonly kind: 'convert-data';
       readonly act: 'check' | 'convert' | 'copy' | 'restore';
@@ -188,6 +202,13 @@ export const effectSchema: z.ZodType<Effect> = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('run-script'), instance: id, digest: id, version: id }),
   z.strictObject({ kind: z.literal('reboot'), instance: id, boot: id }),
   z.strictObject({ kind: z.literal('terminate'), instance: id }),
+  z.strictObject({
+    kind: z.literal(['enter-standby', 'exit-standby', 'complete-hooks', 'terminate-in-group']),
+    instance: id,
+  }),
+  z.strictObject({ kind: z.literal('resume-process'), process: z.enum(['Launch', 'Terminate']) }),
+  z.strictObject({ kind: z.literal('resize-group'), min: z.int(), desired: z.int() }),
+  z.strictObject({ kind: z.literal('remove-peer'), address: id, instance: id.exactOptional() }),
   z.strictObject({
     kind: z.literal('convert-data'),
     act: z.enum(['check', 'convert', 'copy', 'restore']),

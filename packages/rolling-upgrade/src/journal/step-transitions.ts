@@ -116,7 +116,7 @@ function stateOf(progress: Progress, fact: StepFact): StepState | undefined {
 
 function put(progress: Progress, fact: StepFact, state: StepState): Progress {
   const subject = subjectOf(progress, fact.subject);
-  const stage = stageAfter(subject.stage, fact);
+  const stage = stageAfter(subject, fact);
   const root = rootAfter(subject.root, fact, state.kind === 'started' ? { effect: null, result: {} } : state);
   return withSubject(progress, fact.subject, {
     ...subject,
@@ -130,13 +130,16 @@ function withSubject(progress: Progress, name: string, subject: SubjectProgress)
   return { ...progress, subjects: { ...progress.subjects, [name]: subject } };
 }
 
-const outSteps: readonly StepName[] = ['take-down', 'add-member', 'remove-member'];
+const outSteps: readonly StepName[] = ['take-down', 'add-member', 'remove-member', 'enter-standby'];
 
 /** A node counts as down as soon as its stop or change of membership is recorded as intended, because the call may have been made. */
-function stageAfter(stage: Stage, fact: StepFact): Stage {
+function stageAfter({ stage, steps }: SubjectProgress, fact: StepFact): Stage {
   if (outSteps.includes(fact.step) && (fact.kind === 'effect-intended' || fact.kind === 'step-passed'))
     return 'out';
-  return fact.step === 'prove' && fact.kind === 'step-passed' ? 'proven' : stage;
+  if (fact.kind !== 'step-passed') return stage;
+  if (fact.step === 'exit-standby') return 'before';
+  // A group has an instance too many until the old one is terminated, and the cluster has an even number of voters for part of that time.
+  return fact.step === ('enter-standby' in steps ? 'retire-old' : 'prove') ? 'proven' : stage;
 }
 
 function requireSameAttempt(

@@ -17,11 +17,15 @@ export const gateNames = [
   'data-volume-here',
   'every-node',
   'fenced',
+  'group-suspended',
+  'group-unchanged',
   'groups-without-node',
   'guard-on',
   'guard-restored',
   'identity-matches',
   'image-fits-data',
+  'in-service',
+  'in-standby',
   'leadership-elsewhere',
   'machine-lives',
   'member-changed',
@@ -60,6 +64,9 @@ export const gateNames = [
   'snapshot-inspected',
   'snapshot-taken',
   'state-kept',
+  'successor-fits',
+  'successor-listed',
+  'successor-votes',
   'tolerance-restored',
   'version-right',
   'volume-home',
@@ -69,6 +76,7 @@ export const gateNames = [
   'voters-back',
   'wave-ready',
   'work-finished',
+  'zones-balanced',
 ] as const;
 
 /** A condition that a step waits for or requires. */

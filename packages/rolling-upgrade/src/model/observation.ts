@@ -8,6 +8,7 @@ import type { MemberProblem, MissingPath } from './problem.js';
 import type { ObservedRoots } from './roots.js';
 import type { Downtime } from './downtime.js';
 import type { ObservedUnits } from './in-place.js';
+import type { ObservedScalingGroup } from './scaling-group.js';
 import type { StateAtRisk } from './state-at-risk.js';
 import type { UnsafeSetting } from './unsafe-setting.js';
 
@@ -25,6 +26,8 @@ export interface Observation {
   readonly service: ObservedService;
   /** Present only during a run of the strategy `restart`. */
   readonly units?: readonly ObservedUnits[];
+  /** Present only under the strategy `group`. */
+  readonly scalingGroup?: ObservedScalingGroup;
   /** The nodes whose instances, volumes and snapshots were queried. Omitted if all were. */
   readonly shown?: readonly string[];
   /** The measured round trip between the runner and the instances (ms). Omitted if unknown. */

@@ -19,11 +19,12 @@ export interface Image {
 }
 
 /** Every strategy's name, for schemas. */
-export const strategyNames = ['swap', 'replace', 'replace-root-volume', 'restart'] as const;
+export const strategyNames = ['swap', 'replace', 'replace-root-volume', 'restart', 'group'] as const;
 
 /**
  * How a node is replaced. `swap` boots the replacement first, `replace` stops the old instance first, and `replace-root-volume` keeps the
- * instance and replaces its root volume. `restart` replaces nothing, and restarts the member in place.
+ * instance and replaces its root volume. `restart` replaces nothing, and restarts the member in place. `group` lets an Auto
+ * Scaling group launch a successor with another address and no data, which joins before the old member leaves.
  */
 export type StrategyName = (typeof strategyNames)[number];
 
@@ -54,6 +55,8 @@ export interface Release {
   readonly strategy: StrategyName;
   /** Only for the strategy `restart`. */
   readonly inPlace?: RestartOptions;
+  /** Only for the strategy `group`: the launch template version or launch configuration, as an observation of the group names it. */
+  readonly groupSource?: string;
   /** An explicitly requested instance type. It overrides a type that an instance was manually resized to. */
   readonly instanceType?: string;
   readonly nodes: readonly NodeSpec[];
@@ -98,6 +101,7 @@ export const releaseSchema: z.ZodType<Release> = z.strictObject({
   conversionBlocker: z.string().min(1).exactOptional(),
   strategy: z.enum(strategyNames),
   inPlace: restartOptionsSchema.exactOptional(),
+  groupSource: z.string().min(1).exactOptional(),
   instanceType: z.string().min(1).exactOptional(),
   nodes: z
     .array(nodeSchema)

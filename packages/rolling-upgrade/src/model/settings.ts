@@ -68,6 +68,15 @@ const laterDeadlinesMs: Readonly<Record<LaterStep, number>> = {
   // A virtual machine reboots within a minute or two. Bare metal needs a higher deadline.
   reboot: 10 * minute,
   'finish-restart': 2 * minute,
+  // Includes the load balancer's deregistration delay, which is five minutes by default.
+  'enter-standby': 15 * minute,
+  // Covers the boot, and user data that installs the service.
+  'identify-successor': 15 * minute,
+  'withdraw-member': 5 * minute,
+  // Includes the deregistration delay, and the group's lifecycle hooks.
+  'terminate-successor': 15 * minute,
+  'remove-peer': 5 * minute,
+  'exit-standby': 10 * minute,
   'check-data': 10 * minute,
   // Writes are unavailable meanwhile, but interrupting the conversion would cost more than waiting.
   'convert-data': 60 * minute,

@@ -26,6 +26,16 @@ export type RootStep = (typeof rootSteps)[number];
 /** The additional steps of `restart`. */
 const restartSteps = ['run-script', 'reboot', 'finish-restart'] as const;
 
+/** The additional steps of `group`. An abort takes the last four. */
+const groupSteps = [
+  'enter-standby',
+  'identify-successor',
+  'withdraw-member',
+  'terminate-successor',
+  'remove-peer',
+  'exit-standby',
+] as const;
+
 /** The cluster-wide steps that convert the data for another version. */
 const dataSteps = ['check-data', 'convert-data', 'copy-data', 'restore-data'] as const;
 
@@ -48,7 +58,8 @@ export type LaterStep =
   | CallPoint
   | 'undo-calls'
   | (typeof memberSteps)[number]
-  | (typeof restartSteps)[number];
+  | (typeof restartSteps)[number]
+  | (typeof groupSteps)[number];
 
 /** The steps that apply to the whole cluster. */
 const clusterSteps = ['set-guard', 'remove-unused', 'restore-guard'] as const;
@@ -62,6 +73,7 @@ export const stepNames: readonly StepName[] = [
   ...nodeSteps,
   ...rootSteps,
   ...restartSteps,
+  ...groupSteps,
   ...dataSteps,
   ...memberSteps,
   ...callPoints,

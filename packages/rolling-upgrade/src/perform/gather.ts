@@ -1,20 +1,22 @@
 import type { ObservedMember, Observation, ObservedService } from '../model/observation.js';
 import { isMajorityDown, markLostQuorum } from '../model/lost-quorum.js';
+import type { NodeSpec } from '../model/release.js';
 import type { ObservationFocus } from '../model/service-call.js';
 import { markStalledMembers } from '../model/stalled-volumes.js';
 import type { Plan } from '../plan/plan.js';
 import type { ServiceDriver } from './service-driver.js';
 import type { RootsQuery } from '../model/roots.js';
-import type { Ports, Restarts, Roots } from './ports.js';
+import type { Ports, Restarts, Roots, ScalingGroup } from './ports.js';
 
 /** The read-only ports that an observation needs. */
 export interface ObservationPorts extends Pick<Ports, 'addProblems' | 'clock' | 'eyes'> {
   readonly driver: Pick<ServiceDriver, 'look'>;
   readonly roots?: Pick<Roots, 'look'>;
   readonly restarts?: Pick<Restarts, 'look'>;
+  readonly scalingGroup?: Pick<ScalingGroup, 'look'>;
 }
 
-/** The cluster to observe. The strategy determines whether root volumes or units are queried. */
+/** The cluster to observe. The strategy determines whether root volumes, units or a group are queried. */
 type ObservationTarget = Pick<Plan, 'cluster' | 'nodes'> & Partial<Pick<Plan, 'inPlace' | 'strategy'>>;
 
 /** The cloud resources to query, including replaced root volumes. The instances' current root volumes need not be listed. */
@@ -38,26 +40,33 @@ export async function gather(
 ): Promise<Observation> {
   const at = ports.clock.now();
   const names = asked.members ?? plan.nodes.map((node) => node.name);
-  const members =
-    asked.members === undefined ? plan.nodes : plan.nodes.filter(({ name }) => names.includes(name));
+  const members = listMembers(plan, names);
   const machines = observeCloudAndGuests(ports, plan, { inHand, asked });
   const majorityDown = machines.then(
     (seen) => isMajorityDown(members, seen),
     () => false,
   );
-  const [seenMachines, service] = await Promise.all([
+  const [seenMachines, service, scalingGroup] = await Promise.all([
     machines,
     ports.driver.look(names, asked.focus, majorityDown).then(shareLists),
+    plan.strategy === 'group' ? ports.scalingGroup?.look(names) : undefined,
   ]);
   const roundTripMs = ports.eyes.roundTripMs?.() ?? 0;
   const seen = markStalledMembers({
     at,
     ...seenMachines,
     service: ports.addProblems?.(service) ?? service,
+    ...(scalingGroup && { scalingGroup }),
     ...(asked.nodes === undefined ? {} : { shown: asked.nodes }),
     ...(roundTripMs === 0 ? {} : { roundTripMs }),
   });
   return markLostQuorum(members, seen);
+}
+
+/** A group's successor has no planned volume, even if it has the name of a former node. */
+function listMembers({ strategy, nodes }: ObservationTarget, names: readonly string[]): readonly Pick<NodeSpec, 'name' | 'volume'>[] {
+  const volumes = new Map(strategy === 'group' ? [] : nodes.map(({ name, volume }) => [name, volume]));
+  return names.map((name) => ({ name, volume: volumes.get(name) ?? '' }));
 }
 
 /** Deduplicates equal member lists. Most members report the same one, and comparing them all would be quadratic in the cluster size. */

@@ -11,6 +11,7 @@ import {
 } from '../decide/site.js';
 import { findWork } from '../decide/work.js';
 import { subjectOf } from '../journal/progress.js';
+import { nameLatestMember } from '../journal/successors.js';
 import { errorMessage } from '../model/error-message.js';
 import { FailureWatch, type MemberFailure } from '../model/failures.js';
 import { answerOf } from '../model/health.js';
@@ -82,7 +83,8 @@ export class Monitor {
         const check = this.#checks.get(id) ?? { isDue: true };
         this.#checks.set(id, check);
         if (check.result !== undefined) results.set(keyOf(move.node, step), check.result);
-        if (!check.isDue || answerOf(observation, move.node, plan.settings.freshMs) === null) continue;
+        const member = nameLatestMember(progress, move.node);
+        if (!check.isDue || answerOf(observation, member, plan.settings.freshMs) === null) continue;
         check.isDue = false;
         void checkImages(here, nodes, checkImage).then((result) => {
           check.result = result;

@@ -1,4 +1,4 @@
-import type { Effect } from '../journal/effect.js';
+import type { Effect, GroupEffect } from '../journal/effect.js';
 import type { Outcome } from './outcome.js';
 import type { Call } from './call.js';
 import type { EffectOf, Ports } from './ports.js';
@@ -18,6 +18,10 @@ const noConversion = refuse('convert data');
 const noRebuild = refuse('rebuild a member');
 const noRestarts = refuse('restart a member');
 const noResize = refuse('resize a cluster');
+
+function changeGroup({ scalingGroup }: Ports, effect: GroupEffect, call: Call): Promise<Outcome> {
+  return scalingGroup?.change(effect, call) ?? refuse('change an Auto Scaling group');
+}
 
 /** The port method that performs each kind of effect. */
 const senders: { readonly [Kind in Effect['kind']]: Send<Kind> } = {
@@ -48,6 +52,13 @@ const senders: { readonly [Kind in Effect['kind']]: Send<Kind> } = {
   reboot: ({ restarts }, effect, call) => restarts?.control(effect, call) ?? noRestarts,
   'snapshot-instance': ({ restarts }, effect, call) => restarts?.snapshot(effect, call) ?? noRestarts,
   'run-script': ({ restarts }, effect, call) => restarts?.runScript(effect, call) ?? noRestarts,
+  'enter-standby': changeGroup,
+  'exit-standby': changeGroup,
+  'complete-hooks': changeGroup,
+  'terminate-in-group': changeGroup,
+  'resume-process': changeGroup,
+  'resize-group': changeGroup,
+  'remove-peer': changeGroup,
   'restore-guard': ({ driver }, { settings }, call) => driver.restoreGuard(settings, call),
 };
 

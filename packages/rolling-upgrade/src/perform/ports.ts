@@ -1,9 +1,10 @@
-import type { Effect } from '../journal/effect.js';
+import type { Effect, GroupEffect } from '../journal/effect.js';
 import type { Journal } from '../journal/journal.js';
 import type { Lease } from '../journal/lease.js';
 import type { ObservedUnits } from '../model/in-place.js';
 import type { ObservedCloud, ObservedGuest, ObservedService } from '../model/observation.js';
 import type { RootsQuery, ObservedRoots } from '../model/roots.js';
+import type { ObservedScalingGroup } from '../model/scaling-group.js';
 import type { ServiceDriver } from './service-driver.js';
 import type { Check } from './check.js';
 import type { Call } from './call.js';
@@ -94,6 +95,19 @@ export interface Restarts {
   runScript(effect: EffectOf<'run-script'>, call: Call): Promise<Outcome>;
 }
 
+/** The port for the strategy `group`: one Auto Scaling group, and the members on its instances. */
+export interface ScalingGroup {
+  /**
+   * Observes the group, and identifies the members of new instances, which the other ports can reach from then on. They keep reaching the
+   * nodes in `members`, even those that have left the group.
+   */
+  look(members: readonly string[]): Promise<ObservedScalingGroup>;
+  /** Suspends these processes. That is always safe, so it is not journaled. */
+  suspend(processes: readonly string[]): Promise<void>;
+  /** Makes one change. It is done once AWS has accepted it, or if it is in effect already. */
+  change(effect: GroupEffect, call: Call): Promise<Outcome>;
+}
+
 /** The read-only port for the state of the cloud and the instances. */
 export interface Observer {
   /** Finds resources by tags and ids; the result is eventually consistent. If `nodes` is given, the instances of other nodes may be omitted. */
@@ -130,6 +144,8 @@ export interface Ports {
   readonly roots?: Roots;
   /** Omit if the strategy `restart` is unsupported; a run that needs it then halts before it stops a member. */
   readonly restarts?: Restarts;
+  /** Omit if the strategy `group` is unsupported; a run that needs it then halts before it changes the group. */
+  readonly scalingGroup?: ScalingGroup;
   /**
    * Removes a node's old member from the cluster, empties its mounted volume, and lets a new member join; must be idempotent. The service is
    * not running on the instance. Without it, a plan that rebuilds a member halts.

@@ -28,6 +28,7 @@ export function listStepsWhileOut({
     replace: [...restart, ...move, 'launch', 'test-replacement'],
     'replace-root-volume': [...restart, 'snapshot-root', 'replace-root', 'test-replacement'],
     restart: ['take-down', ...script, ...reboot, 'start-service', 'prove'],
+    group: [],
   };
   return steps[strategy];
 }

@@ -12,6 +12,7 @@ import { dataLost, olderThanData, otherNodeOut, rebuildWithoutQuorum } from './r
 import { rootsNotReplaceable } from './root-volumes.js';
 import { pathFrom } from './conversion.js';
 import { notRestartable } from './in-place.js';
+import { groupNotReady } from './scaling-group.js';
 import type { Ruling, ServiceRules, DowngradeQuery } from './service-rules.js';
 import { isRecreation, type NodeState } from './situation.js';
 import { hasLeader, isDescribed, minBakeMsOf } from './traits.js';
@@ -54,6 +55,7 @@ export const checks: readonly Check[] = [
   removedMembers,
   rootsNotReplaceable,
   notRestartable,
+  groupNotReady,
   unlessRecreated(existingCluster),
 ];
 
@@ -76,7 +78,7 @@ function evenCount({ intent, release, rules }: Request): readonly Refusal[] {
   if (!hasLeader(rules.traits) || intent === 'heal') return [];
   const count = release.nodes.length;
   // Moult cannot resize a described service or an adopted cluster, and a restart changes no size. These need only a spare member.
-  const isGiven = isDescribed(rules.traits) || keepsInstances(release);
+  const isGiven = isDescribed(rules.traits) || keepsInstances(release) || release.strategy === 'group';
   if (isGiven && toleranceOf(count) > 0) return [];
   return count % 2 === 1 ? [] : [{ kind: 'even-count', count, tolerance: toleranceOf(count) }];
 }
@@ -204,10 +206,11 @@ function versionPath(request: Request): readonly Refusal[] {
   });
 }
 
-/** Only another script can undo a script, so a restart may return to an older version wherever a rollback could. */
+/** A script and a group's template have no rollback, so a new run with either may return to an older version wherever a rollback could. */
 function isAllowedDowngrade({ release, observation, rules, states }: Request, from: string): boolean {
   const to = release.serviceVersion;
-  if (release.strategy !== 'restart' || to.localeCompare(from, 'en', { numeric: true }) >= 0) return false;
+  const lacksRollback = release.strategy === 'restart' || release.strategy === 'group';
+  if (!lacksRollback || to.localeCompare(from, 'en', { numeric: true }) >= 0) return false;
   const spread = states.some(({ version }) => version === to) ? 'mixed' : 'upgraded';
   return rules.wayBack({ from, to, spread, ...factsOf(observation) }).kind === 'allowed';
 }

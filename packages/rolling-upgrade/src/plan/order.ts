@@ -2,6 +2,7 @@ import type { MemberAnswer } from '../model/observation.js';
 import type { Release } from '../model/release.js';
 import type { Intent, Move, Place, Plan, ServiceTraits } from './plan.js';
 import { rootStaleness } from './root-volumes.js';
+import { findGroupStaleness } from './scaling-group.js';
 import type { NodeState } from './situation.js';
 import { hasLeader, healthyMember } from './traits.js';
 
@@ -24,8 +25,7 @@ export function planNode(state: NodeState, release: Release, traits: ServiceTrai
   if (health === 'absent') return move('absent', 'it does not exist yet');
   if (health === 'unhealthy')
     return move('unhealthy', `it is not ${healthyMember(traits)}, so replacing it first costs nothing`);
-  const reason =
-    release.strategy === 'replace-root-volume' ? rootStaleness(state, release) : staleness(state, release);
+  const reason = findStaleness(state, release);
   if (reason === null)
     return {
       kind: 'skip',
@@ -76,6 +76,13 @@ export function replacesOnlyFailed({ moves, skipped }: Pick<Plan, 'moves' | 'ski
 export function isPlannedChange(plan: Plan): boolean {
   if (plan.forms === 'yes' || !['upgrade', 'scale', 'restart'].includes(plan.intent)) return false;
   return plan.conversion !== undefined || plan.resize !== undefined || !replacesOnlyFailed(plan);
+}
+
+function findStaleness(state: NodeState, release: Release): string | null {
+  if (release.strategy === 'group') return findGroupStaleness(state, release);
+  return release.strategy === 'replace-root-volume'
+    ? rootStaleness(state, release)
+    : staleness(state, release);
 }
 
 function staleness({ instance, version }: NodeState, release: Release): string | null {

@@ -15,6 +15,7 @@ import { describeRefusal, type Refusal } from './refusal.js';
 import { despiteRestart, isSelected, restartOf, planSelectedNode, type Selection } from './repair.js';
 import { checkResize, planResize } from './resize.js';
 import { nodeBefore } from './root-volumes.js';
+import { recordGroup } from './scaling-group.js';
 import type { ServiceRules } from './service-rules.js';
 import { isRecreation, listSpares, type NodeState, nodeStates } from './situation.js';
 import { hasLeader, isDescribed } from './traits.js';
@@ -102,6 +103,7 @@ export function planUpgrade(given: PlanRequest): Planned {
     ...optionalFields(request, conversion),
     ...(spares.length > 0 && { spares }),
     ...acceptanceOf(request),
+    ...recordGroup(request),
     ...checksOf(request, { moves, skipped, ...shape }, conversion !== null),
   });
   return { kind: 'planned', plan };
@@ -234,7 +236,8 @@ function withPreviousState(move: Move, request: PlanRequest, states: readonly No
   const state = states.find(({ spec }) => spec.name === move.node);
   if (state === undefined) return move;
   const release = narrowToNode(request.release, request.nodeTargets, move.node);
-  if (release.strategy === 'restart') return { ...move, was: recordMember(state) };
+  if (release.strategy === 'restart' || release.strategy === 'group')
+    return { ...move, was: recordMember(state) };
   if (release.strategy === 'replace-root-volume')
     return { ...move, was: nodeBefore(state, { ...request, release }) };
   // A leaderless or described service has no list of ids that would reveal a different member in the node's place, so record the member id.

@@ -12,6 +12,7 @@ import {
 } from '../model/release.js';
 import { type NodeTarget, nodeTargetSchema } from '../model/node-targets.js';
 import type { KnownRoot } from '../model/roots.js';
+import { type PlannedGroup, plannedGroupSchema } from '../model/scaling-group.js';
 import {
   type PendingUndo,
   pendingUndoSchema,
@@ -108,6 +109,8 @@ export interface Plan {
   readonly strategy: StrategyName;
   /** Only for the strategy `restart`. */
   readonly inPlace?: RestartOptions;
+  /** Only for the strategy `group`. */
+  readonly scalingGroup?: PlannedGroup;
   readonly image: Image;
   readonly template: { readonly id: string; readonly version: number };
   /** The type of the instances to launch, if it was requested explicitly. */
@@ -166,6 +169,7 @@ export const planSchema: z.ZodType<Plan> = z.strictObject({
   intent: z.enum(['create', 'upgrade', 'heal', 'scale', 'rollback', 'restart']),
   strategy: z.enum(strategyNames),
   inPlace: restartOptionsSchema.exactOptional(),
+  scalingGroup: plannedGroupSchema.exactOptional(),
   image: imageSchema,
   template: templateSchema,
   instanceType: z.string().min(1).exactOptional(),

@@ -28,6 +28,11 @@ function describeTarget(plan: Plan): readonly string[] {
       `resize ${plan.cluster} from ${String(plan.resize.from)} to ${String(plan.resize.to)} nodes, one member at a time`,
     ];
   if (plan.strategy === 'restart') return describeRestart(plan);
+  if (plan.scalingGroup !== undefined)
+    return [
+      `upgrade ${plan.cluster} to ${plan.scalingGroup.source}: image ${plan.image.name} (${plan.image.id})`,
+      `${String(plan.moves.length)} of ${String(plan.nodes.length)} members get a successor from ${plan.scalingGroup.name} (${paceOf(plan)})`,
+    ];
   const isRoot = plan.strategy === 'replace-root-volume';
   const template = isRoot ? '' : `, template ${plan.template.id} version ${String(plan.template.version)}`;
   const action = plan.intent === 'heal' ? `repair ${plan.cluster} with` : `${plan.intent} ${plan.cluster} to`;

@@ -72,6 +72,7 @@ export type Refusal =
   | { readonly kind: 'other-node-out'; readonly nodes: readonly string[] }
   | { readonly kind: 'resize-refused'; readonly node: string; readonly because: string }
   | { readonly kind: 'restart-refused'; readonly node: string; readonly because: string }
+  | { readonly kind: 'group-refused'; readonly because: string }
   | { readonly kind: 'would-remove-members'; readonly nodes: readonly string[] }
   | { readonly kind: 'root-not-replaceable'; readonly node: string; readonly because: string }
   | { readonly kind: 'cluster-exists'; readonly members: readonly string[] }
@@ -119,6 +120,7 @@ const sentences: { readonly [Kind in Refusal['kind']]: Sentence<Kind> } = {
   'resize-refused': ({ node, because }) =>
     `${node} must be repaired or upgraded before a resize: ${because}.`,
   'restart-refused': ({ node, because }) => `${node} cannot be restarted: ${because}.`,
+  'group-refused': ({ because }) => `The members cannot be replaced through their group: ${because}.`,
   'would-remove-members': (refusal) =>
     `${refusal.nodes.join(', ')} would have to leave the cluster; a rolling upgrade never removes members.`,
   'root-not-replaceable': ({ node, because }) => `The root volume of ${node} cannot be replaced: ${because}.`,

@@ -21,6 +21,8 @@ export interface NodeState {
   readonly member: string | null;
   /** The instance's root volume and image. Present only under `replace-root-volume`. */
   readonly root?: RootState;
+  /** The launch template version or launch configuration of its instance. Present only under the strategy `group`. */
+  readonly source?: string;
   readonly history: 'blank' | 'initialised' | 'missing';
   /** Whether the node's member is known not to be running. */
   readonly isDown: boolean;
@@ -43,7 +45,8 @@ export function nodeStates(
   return release.nodes.map((spec) => {
     const state = nodeState(spec, release, observation, leader);
     const root = state.instance === null ? undefined : rootOf(observation, state.instance, roots);
-    return root === undefined ? state : { ...state, root };
+    const source = observation.scalingGroup?.instances.find(({ id }) => id === state.instance?.id)?.source;
+    return { ...state, ...(root && { root }), ...(source !== undefined && { source }) };
   });
 }
 
@@ -130,7 +133,7 @@ export function listSpares(
   skipped: readonly { readonly node: string }[],
   { strategy }: Pick<Release, 'strategy'>,
 ): readonly string[] {
-  if (strategy === 'replace-root-volume') return [];
+  if (strategy === 'replace-root-volume' || strategy === 'group') return [];
   return states
     .filter(({ spec }) => skipped.some(({ node }) => node === spec.name))
     .flatMap(({ surplus }) => surplus.map(({ id }) => id));

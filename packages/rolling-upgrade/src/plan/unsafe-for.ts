@@ -20,6 +20,7 @@ export function unsafeFor(
 ): readonly UnsafeSetting[] {
   return service.unsafe.filter(({ by, blocksRepairOf, endangers }) => {
     if (strategy === 'restart' && endangers === 'replacement') return false;
+    if (strategy === 'group' && endangers === 'return') return false;
     if (intent === 'rollback') return by !== 'image';
     if (intent !== 'heal' || blocksRepairOf === undefined) return true;
     return moves.some(({ node }) => blocksRepairOf.includes(node));

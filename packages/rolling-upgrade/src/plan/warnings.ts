@@ -47,8 +47,9 @@ export function warningsOf(
   seen: Pick<Observation, 'cloud' | 'guests'> & Partial<Pick<Observation, 'at'>>,
   strategy?: StrategyName,
 ): readonly string[] {
-  // A restart neither stops nor replaces an instance.
-  const living = seen.cloud.instances.filter(({ state }) => state !== 'terminated' && strategy !== 'restart');
+  // A restart neither stops nor replaces an instance, and a group ignores the protection of its instances.
+  const isAffected = strategy !== 'restart' && strategy !== 'group';
+  const living = seen.cloud.instances.filter(({ state }) => state !== 'terminated' && isAffected);
   return [
     ...(seen.at === undefined ? [] : credentialsWarnings(seen.cloud.credentialsEnd, seen.at)),
     ...living.flatMap(protectionWarnings),

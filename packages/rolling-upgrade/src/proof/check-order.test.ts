@@ -26,7 +26,8 @@ const between: Script = { name: 'between', at: ['after-node'], nodes: 'between' 
 function timeline(facts: readonly Fact[]): readonly string[] {
   const lines = facts.flatMap((fact) => {
     if (fact.kind === 'checked') return fact.check.name === 'hook' ? [pointOf(fact.check)] : [];
-    if (fact.kind === 'effect-intended' && fact.step === 'take-down') return [`down ${fact.subject}`];
+    if (fact.kind === 'effect-intended' && ['take-down', 'enter-standby'].includes(fact.step))
+      return [`down ${fact.subject}`];
     if (fact.kind === 'effect-intended' && fact.step === 'convert-data') return ['convert'];
     return fact.kind === 'step-passed' && fact.step === 'prove' ? [`proven ${fact.subject}`] : [];
   });

@@ -15,6 +15,7 @@ const stops = {
   replace: 'stop-instance',
   'replace-root-volume': 'stop-service',
   restart: 'stop-units',
+  group: 'enter-standby',
 };
 
 for (const strategy of strategyNames) {

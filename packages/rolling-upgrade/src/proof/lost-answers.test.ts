@@ -11,6 +11,7 @@ const stories: readonly (readonly [Kind, StrategyName, RestartOptions?])[] = [
   ['rollback', 'swap'],
   ['upgrade', 'replace-root-volume'],
   ['rollback', 'replace-root-volume'],
+  ['upgrade', 'group'],
   ['restart', 'restart', {}],
   ['restart', 'restart', { script: 'a'.repeat(64), reboot: true }],
 ];

@@ -8,6 +8,8 @@ import type { World } from './world.js';
 export function aftermath(world: World, plan: Plan): readonly string[] {
   const { cloud, service, sampler } = world;
   world.time.pass(4 * world.profile.stopMs);
+  if (plan.strategy === 'group')
+    return [...sampler.violations, ...listGroupProblems(world, () => plan.image.id)];
   const problems = [...sampler.violations];
   const expect = (holds: boolean, what: string): void => {
     if (!holds) problems.push(what);
@@ -40,6 +42,24 @@ export function aftermath(world: World, plan: Plan): readonly string[] {
   const roots = [...world.roots.free.keys()];
   expect(roots.length === 0, `root volumes were left over: ${roots.join()}`);
   return problems;
+}
+
+/** Lists the problems of a group: it must have its sizes, and one voter in service for each node, with the image that `imageOf` expects. */
+export function listGroupProblems(
+  { cloud, service, group, nodes }: World,
+  imageOf: (instance: string) => string,
+): readonly string[] {
+  const alive = [...cloud.machines.values()].filter(({ state }) => state !== 'terminated');
+  const sizes = [group.min, group.desired, group.max, alive.length, service.voters.length];
+  return [
+    ...(sizes.every((size) => size === nodes.length) ? [] : [`sizes, instances and voters: ${sizes.join()}`]),
+    ...alive.flatMap(({ id, node, image }) => {
+      const lifecycle = group.instances.get(id)?.lifecycle ?? 'outside the group';
+      if (lifecycle !== 'InService') return `${id} is ${lifecycle}`;
+      if (image !== imageOf(id)) return `${id} runs ${image}`;
+      return service.upVoters().includes(node) ? [] : `${node} is not a running voter`;
+    }),
+  ];
 }
 
 /** Counts the instances launched, or root volumes created, for a plan: one per node, unless one died. */

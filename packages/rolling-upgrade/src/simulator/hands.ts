@@ -50,7 +50,7 @@ export class Hands {
       guests: { stopService: effect, mount: effect, startService: effect, convertData: effect },
       driver: {
         rules,
-        look: (nodes) => Promise.resolve((world.ring ?? world.service).look(nodes)),
+        look: (nodes) => Promise.resolve(world.lookAtMembers(nodes)),
         transferLeadership: (from, to, call) =>
           world.ring === null
             ? effect({ kind: 'hand-over', from, to }, call)
@@ -73,6 +73,11 @@ export class Hands {
         control: effect,
         snapshot: effect,
         runScript: effect,
+      },
+      scalingGroup: {
+        look: () => Promise.resolve(world.group.look()),
+        suspend: (processes) => this.touch(cost.effect, () => world.group.suspend(processes)),
+        change: effect,
       },
       eyes: {
         cloud: (_, volumes, nodes) => this.touch(cost.look, () => world.cloud.look(volumes, nodes)),

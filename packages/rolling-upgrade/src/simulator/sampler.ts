@@ -45,18 +45,18 @@ export class Sampler {
     const away = others.filter((name) => !this.#service.isUp(name) && this.#awayMs(name) > unknowableMs);
     const needed = quorumOf(this.#service.voters.length);
     if (others.length - away.length < needed)
-      this.#blame(`${node} was taken down, leaving fewer than ${String(needed)} voters`);
-    if (away.length > 0) this.#blame(`${node} was taken down while ${away.join(', ')} was away`);
-    if (this.#ours.size > 1) this.#blame(`${[...this.#ours].join(', ')} are out at once`);
+      this.blame(`${node} was taken down, leaving fewer than ${String(needed)} voters`);
+    if (away.length > 0) this.blame(`${node} was taken down while ${away.join(', ')} was away`);
+    if (this.#ours.size > 1) this.blame(`${[...this.#ours].join(', ')} are out at once`);
   }
 
   /** Checks a change of membership: no voter is emptied, and the voters change only while the others are up. */
   checkMemberChange(act: string, node: string): void {
     const { voters } = this.#service;
-    if (act === 'add' && voters.includes(node)) this.#blame(`the voter ${node} was emptied`);
+    if (act === 'add' && voters.includes(node)) this.blame(`the voter ${node} was emptied`);
     if (voters.includes(node) !== (act === 'remove')) return;
     const away = voters.filter((name) => name !== node && this.#awayMs(name) > unknowableMs);
-    if (away.length > 0) this.#blame(`${act} ${node} while ${away.join(', ')} was away`);
+    if (away.length > 0) this.blame(`${act} ${node} while ${away.join(', ')} was away`);
   }
 
   /** Without a leader, several nodes may be down, as long as every replica group of the stopped node stays available. */
@@ -66,7 +66,7 @@ export class Sampler {
       (!this.#ours.has(name) && !this.#service.isUp(name) && this.#awayMs(name) <= unknowableMs);
     for (const { name, members, needs } of ring.groups()) {
       if (members.includes(node) && members.filter(isLeft).length < needs)
-        this.#blame(`${node} was taken down, leaving ${name} with fewer than ${String(needs)} replicas`);
+        this.blame(`${node} was taken down, leaving ${name} with fewer than ${String(needs)} replicas`);
     }
   }
 
@@ -91,11 +91,11 @@ export class Sampler {
   }
 
   #checkQuorum(voters: readonly string[], up: readonly string[]): void {
-    if (this.#ours.size > 1) this.#blame(`${[...this.#ours].join(', ')} are out at once`);
+    if (this.#ours.size > 1) this.blame(`${[...this.#ours].join(', ')} are out at once`);
     const byFaults = voters.filter((node) => !this.#ours.has(node) && !this.#service.isUp(node)).length;
     const needed = quorumOf(voters.length);
     if (byFaults === 0 && up.length < needed)
-      this.#blame(`only ${String(up.length)} voters up, ${String(needed)} needed`);
+      this.blame(`only ${String(up.length)} voters up, ${String(needed)} needed`);
   }
 
   #checkSingleWriter(): void {
@@ -103,12 +103,13 @@ export class Sampler {
     for (const machine of this.#cloud.machines.values()) {
       if (machine.mounted === null) continue;
       const other = writers.get(machine.mounted);
-      if (other !== undefined) this.#blame(`${other} and ${machine.id} both have ${machine.mounted} mounted`);
+      if (other !== undefined) this.blame(`${other} and ${machine.id} both have ${machine.mounted} mounted`);
       writers.set(machine.mounted, machine.id);
     }
   }
 
-  #blame(what: string): void {
+  /** Records a violated safety rule. */
+  blame(what: string): void {
     if (this.violations.length < 20) this.violations.push(`${String(this.#time.now)}: ${what}`);
   }
 }

@@ -1,4 +1,5 @@
 import { rootsInProgress } from '../decide/root-site.js';
+import { chooseScope } from '../decide/site.js';
 import { replay } from '../journal/advance.js';
 import { guardLeft } from '../journal/guard-left.js';
 import { knownRoots } from '../journal/known-roots.js';
@@ -20,6 +21,7 @@ import { MemoryJournal } from '../testing/memory-journal.js';
 import type { Faults } from './faults.js';
 import { Hands, type Listener } from './hands.js';
 import { type Profile, quick } from './profile.js';
+import { nameSource } from './sim-group.js';
 import { simRules } from './sim-rules.js';
 import { OnlyRunner, type Turns } from './turns.js';
 import { World } from './world.js';
@@ -60,6 +62,7 @@ export class Scenario {
     for (const version of ['1', '2', '3']) this.world.service.versions.set(`ami-${version}`, version);
     const { running = '1' } = setup;
     if (running !== 'nothing') establish(this.world, `ami-${running}`, setup.established ?? setup.nodes);
+    if (setup.strategy === 'group') this.world.group.establish();
   }
 
   /** The desired state for a version. */
@@ -73,6 +76,7 @@ export class Scenario {
       template: { id: 'lt-kv', version: Number(version) },
       strategy: this.#setup.strategy ?? 'swap',
       ...(this.#setup.inPlace && { inPlace: this.#setup.inPlace }),
+      ...(this.#setup.strategy === 'group' && { groupSource: nameSource(Number(version)) }),
       nodes: this.world.nodes,
       settings,
       ...changes,
@@ -84,7 +88,8 @@ export class Scenario {
     const { strategy = 'swap' } = this.#setup;
     const { cluster, nodes, journal } = this.world;
     const progress = replay(nothingYet, await journal.read(0));
-    return gather(ports, { cluster, nodes, strategy }, undefined, rootsInProgress(progress));
+    const { members } = strategy === 'group' ? chooseScope(progress) : {};
+    return gather(ports, { cluster, nodes, strategy }, undefined, { members, ...rootsInProgress(progress) });
   }
 
   /** Waits for stale reads to catch up, plans, and opens a new journal for the plan. */

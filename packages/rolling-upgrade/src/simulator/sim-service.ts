@@ -8,7 +8,7 @@ import type { CloudParts, SimCloud } from './sim-cloud.js';
 import { SimData } from './sim-data.js';
 
 /** A member of the simulated service. */
-interface Member {
+export interface Member {
   readonly node: NodeSpec;
   machine: Machine | null;
   since: number;
@@ -26,6 +26,7 @@ const outdated = { kind: 'stale-data', message: 'the others have removed the log
 
 /** A replicated service: voters, terms, lag, elections, and an autopilot that drops absent members. */
 export class SimService {
+  readonly members: Map<string, Member>;
   voters: readonly string[] = [];
   /** Learners and removed members, which do not become voters by themselves. */
   readonly nonVoters: Set<string> = new Set<string>();
@@ -58,7 +59,6 @@ export class SimService {
   snapshotCheck = 'yes';
   /** The data conversion operations in progress. The first call of each returns `again`, so that the caller has to poll. */
   readonly #atWork = new Set<string>();
-  readonly #members: ReadonlyMap<string, Member>;
   readonly #cloud: SimCloud;
   readonly #parts: CloudParts;
   #leaderlessSince = 0;
@@ -66,13 +66,13 @@ export class SimService {
   constructor(nodes: readonly NodeSpec[], cloud: SimCloud, parts: CloudParts) {
     this.#cloud = cloud;
     this.#parts = parts;
-    this.#members = new Map(nodes.map((node) => [node.name, { node, machine: null, since: 0, lastUp: 0 }]));
+    this.members = new Map(nodes.map((node) => [node.name, { node, machine: null, since: 0, lastUp: 0 }]));
     this.formsWith = nodes.length;
     parts.time.everyTick(() => this.#tick());
   }
 
   isUp(node: string): boolean {
-    const member = this.#members.get(node);
+    const member = this.members.get(node);
     return member !== undefined && this.#servingMachine(member) !== null;
   }
 
@@ -83,7 +83,7 @@ export class SimService {
 
   /** Registers a started service process as the member of its instance's node. */
   started(machine: Machine): void {
-    const member = this.#members.get(machine.node);
+    const member = this.members.get(machine.node);
     if (member === undefined) return;
     member.machine = machine;
     member.since = this.#parts.time.now;
@@ -105,7 +105,7 @@ export class SimService {
 
   /** Checks, converts, copies or restores a node's data. That takes time, during which its member is down. */
   convert(act: 'check' | 'convert' | 'copy' | 'restore', node: string): Outcome {
-    const member = this.#members.get(node);
+    const member = this.members.get(node);
     if (member === undefined || !this.isUp(node)) return { kind: 'again', because: 'no SSH banner' };
     if (act === 'check')
       return this.inconvertible === null ? done() : { kind: 'refused', because: this.inconvertible };
@@ -122,7 +122,7 @@ export class SimService {
     const isRefused = act === 'convert' && this.inconvertible !== null;
     this.converts = null;
     if (isRefused) return { kind: 'refused', because: this.inconvertible ?? '' };
-    const others = [...this.#members.keys()].filter((other) => other !== name);
+    const others = [...this.members.keys()].filter((other) => other !== name);
     if (act === 'convert') this.data.convertInPlace(name, others);
     if (act === 'copy') this.data.converted.add(name);
     if (act === 'restore') this.data.restore(name);
@@ -153,7 +153,7 @@ export class SimService {
   #report(node: string): ObservedMember {
     const at = this.#parts.time.now;
     const wrong = this.wrongWays.get(node);
-    const member = wrong === undefined ? this.#members.get(node) : undefined;
+    const member = wrong === undefined ? this.members.get(node) : undefined;
     const machine = member === undefined ? null : this.#servingMachine(member);
     const disk = member === undefined ? undefined : this.#cloud.disks.get(member.node.volume);
     if (member === undefined || machine === null || disk === undefined || this.data.withoutData.has(node)) {
@@ -182,7 +182,7 @@ export class SimService {
   /** The leader is read first, and then one follower per tick. */
   #countWritesUntilRead(node: string, applied: number): number {
     if (this.load === 0 || this.leader === null || node === this.leader || applied < this.index) return 0;
-    return this.load * ([...this.#members.keys()].indexOf(node) + 1);
+    return this.load * ([...this.members.keys()].indexOf(node) + 1);
   }
 
   #versionOn({ root }: Machine, node: string): string {
@@ -213,7 +213,7 @@ export class SimService {
   #tick(): void {
     const { now } = this.#parts.time;
     let ready = 0;
-    for (const member of this.#members.values()) {
+    for (const member of this.members.values()) {
       const machine = this.#servingMachine(member);
       if (machine === null) continue;
       member.lastUp = now;
@@ -224,13 +224,13 @@ export class SimService {
     this.#elect(now);
     if (this.leader === null) return;
     this.index += 2 + this.load;
-    for (const member of this.#members.values()) this.#replicate(member);
+    for (const member of this.members.values()) this.#replicate(member);
     if (this.guard['cleanup'] !== 'false') this.#prune(now);
     this.#admit(now);
   }
 
   #form(): void {
-    this.voters = [...this.#members.keys()].filter((node) => this.isUp(node));
+    this.voters = [...this.members.keys()].filter((node) => this.isUp(node));
   }
 
   /** If the leader is down or has lost its quorum, elects the most up-to-date member after an election timeout. */
@@ -269,7 +269,7 @@ export class SimService {
 
   #prune(now: number): void {
     const gone = this.voters.filter(
-      (node) => now - (this.#members.get(node)?.lastUp ?? now) > this.#parts.profile.pruneMs,
+      (node) => now - (this.members.get(node)?.lastUp ?? now) > this.#parts.profile.pruneMs,
     );
     const rest = this.voters.filter((node) => !gone.includes(node));
     // Autopilot never removes so many members that the quorum would be lost.
@@ -278,9 +278,9 @@ export class SimService {
 
   /** Promotes a new member to voter once it has been stable for a while. */
   #admit(now: number): void {
-    if (this.voters.length === 0 || this.voters.length === this.#members.size) return;
+    if (this.voters.length === 0 || this.voters.length === this.members.size) return;
     const known = new Set([...this.voters, ...this.nonVoters]);
-    for (const [name, member] of this.#members) {
+    for (const [name, member] of this.members) {
       if (known.has(name) || this.#servingMachine(member) === null) continue;
       if (now - member.since >= this.#parts.profile.stabilizationMs) this.voters = [...this.voters, name];
     }
@@ -291,6 +291,6 @@ export class SimService {
   }
 
   #diskOf(node: string): Disk | undefined {
-    return this.#cloud.disks.get(this.#members.get(node)?.node.volume ?? '');
+    return this.#cloud.disks.get(this.members.get(node)?.node.volume ?? '');
   }
 }

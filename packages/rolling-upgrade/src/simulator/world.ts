@@ -1,4 +1,5 @@
 import type { Effect } from '../journal/effect.js';
+import type { ObservedService } from '../model/observation.js';
 import type { NodeSpec } from '../model/release.js';
 import { done, type Outcome } from '../perform/outcome.js';
 import type { Call } from '../perform/call.js';
@@ -10,10 +11,12 @@ import type { Profile } from './profile.js';
 import { Sampler } from './sampler.js';
 import type { Machine } from './machine.js';
 import { SimCloud } from './sim-cloud.js';
+import { SimGroup } from './sim-group.js';
 import { SimRestarts } from './sim-restarts.js';
 import { SimRing } from './sim-ring.js';
 import { SimRoots } from './sim-roots.js';
 import { SimService } from './sim-service.js';
+import { SimSuccessors } from './sim-successors.js';
 import { Timeline } from './timeline.js';
 
 type Act<Kind extends Effect['kind']> = (effect: EffectOf<Kind>, call: Pick<Call, 'token'>) => Outcome;
@@ -28,6 +31,9 @@ export class World {
   readonly cloud: SimCloud;
   readonly roots: SimRoots;
   readonly restarts: SimRestarts = new SimRestarts(this);
+  readonly successors: SimSuccessors = new SimSuccessors(this);
+  /** It has no instances unless the strategy is `group`. */
+  readonly group: SimGroup;
   readonly service: SimService;
   /** The simulated replica ring of a leaderless service, or null. Its members still run in `service`, but the ring reports their status. */
   readonly ring: SimRing | null;
@@ -80,6 +86,13 @@ export class World {
     reboot: (effect, call) => this.restarts.carryOut(effect, call),
     'snapshot-instance': (effect, call) => this.restarts.carryOut(effect, call),
     'run-script': (effect, call) => this.restarts.carryOut(effect, call),
+    'enter-standby': (effect) => this.group.carryOut(effect),
+    'exit-standby': (effect) => this.group.carryOut(effect),
+    'complete-hooks': (effect) => this.group.carryOut(effect),
+    'terminate-in-group': (effect) => this.group.carryOut(effect),
+    'resume-process': (effect) => this.group.carryOut(effect),
+    'resize-group': (effect) => this.group.carryOut(effect),
+    'remove-peer': (effect) => this.group.carryOut(effect),
   };
 
   constructor(
@@ -104,6 +117,7 @@ export class World {
     this.service = new SimService(nodes, this.cloud, { ...parts, profile: { ...profile, pruneMs } });
     this.ring = kind === 'ring' ? new SimRing(nodes, this.service, this.cloud, this.time) : null;
     this.sampler = new Sampler(this.cloud, this.service, this.time, this.ring);
+    this.group = new SimGroup(this, this.successors);
     this.lease = new MemoryLease(() => this.time.now);
     for (const node of nodes) {
       this.cloud.addDisk({
@@ -115,6 +129,11 @@ export class World {
         applied: 0,
       });
     }
+  }
+
+  lookAtMembers(nodes: readonly string[]): ObservedService {
+    const seen = (this.ring ?? this.service).look(nodes);
+    return this.group.instances.size === 0 ? seen : this.successors.addNonVoters(seen);
   }
 
   /** Makes a node unreachable, as if its instance hung. */

@@ -32,6 +32,8 @@ export function crashMatrix(
   for (const kind of strategy === 'restart' ? (['restart'] as const) : kinds) {
     // A new node has no root volume to replace.
     if (strategy === 'replace-root-volume' && kind === 'create') continue;
+    // A group's run only upgrades.
+    if (strategy === 'group' && kind !== 'upgrade') continue;
     const what = `${kind} of ${String(nodes)} nodes by ${[strategy, ...Object.keys(more.inPlace ?? {})].join(' with ')}`;
     test.each(selectSeeds(parts))(
       `${what} survives a kill before and after ${which} of the world, part %i`,

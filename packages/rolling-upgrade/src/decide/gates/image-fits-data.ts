@@ -1,4 +1,5 @@
 import { subjectOf } from '../../journal/progress.js';
+import { nameLatestMember } from '../../journal/successors.js';
 import { holds, no, notApplicable, notYet, type Verdict } from '../../journal/verdict.js';
 import { leaderOf } from '../../model/health.js';
 import type { ImageChecks } from '../../model/image-check.js';
@@ -17,11 +18,13 @@ type CheckStep = (typeof imageCheckSteps)[number];
 export function nodesToCheck(here: NodeSite, step: CheckStep): readonly string[] {
   const { plan, progress, observation, subject } = here;
   if (plan.forms === 'yes' || progress.phase.kind === 'aborting' || isRollingBack(here)) return [];
-  if (step === 'prove') return [subject];
+  if (step === 'prove') return [nameLatestMember(progress, subject)];
   if (leaderOf(observation, plan.settings.freshMs) !== subject) return [];
   const replaced = plan.moves.filter(({ node }) => subjectOf(progress, node).stage === 'proven');
   // An upgrade skips the nodes that an aborted run has left on the same image.
-  return [...replaced, ...(isUpgrade(here) ? plan.skipped : [])].map(({ node }) => node);
+  return [...replaced, ...(isUpgrade(here) ? plan.skipped : [])].map(({ node }) =>
+    nameLatestMember(progress, node),
+  );
 }
 
 /**

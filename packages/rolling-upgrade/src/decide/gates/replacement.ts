@@ -1,5 +1,5 @@
 import { byId } from '../../model/index-of.js';
-import { holds, no, notYet, reopen, type Verdict } from '../../journal/verdict.js';
+import { holds, no, notApplicable, notYet, reopen, type Verdict } from '../../journal/verdict.js';
 import { guestOf, type NodeSite } from '../site.js';
 import { serviceCrash } from './service-crash.js';
 
@@ -14,8 +14,10 @@ export function replacementRunning({ observation, replacement }: NodeSite): Verd
 }
 
 /** Gate: the replacement has not been terminated. Otherwise it is launched again, as a new attempt with a new idempotency token. One that was stopped halts the run. */
-export function replacementLives({ observation, replacement }: NodeSite): Verdict {
+export function replacementLives({ plan, observation, replacement }: NodeSite): Verdict {
   const on = 'replacement-lives';
+  // A group's successor may have joined the cluster, so it is withdrawn by an abort instead of being launched again.
+  if (plan.strategy === 'group') return notApplicable(on);
   const seen = replacement === null ? undefined : byId(observation.cloud.instances).get(replacement);
   const state = seen?.state;
   if (state === 'stopped') return no(on, `its new instance ${replacement ?? ''} is stopped`);

@@ -69,7 +69,7 @@ function isBack({ observation, plan }: NodeSite, node: string): boolean {
 
 /** Gate: the replaced member reports the planned version, or its previous version after a rollback of its root volume. */
 export function versionRight(here: NodeSite): Verdict {
-  if (here.plan.strategy === 'restart') return versionAfterRestart(here);
+  if (here.plan.strategy === 'restart' || here.plan.strategy === 'group') return finalVersionRight(here);
   const version = own(here)?.version ?? 'unknown';
   const wanted = isRollingBack(here) ? (here.move.was?.version ?? version) : versionNow(here);
   // A cluster that is re-created or repaired with unconverted data runs the old version.
@@ -79,15 +79,18 @@ export function versionRight(here: NodeSite): Verdict {
   return notYet('version-right', `it reports ${version}, but the plan has ${wanted}`, { version, wanted });
 }
 
-/** A restarted member does not change its version later, so another one halts the run at once. */
-function versionAfterRestart(here: NodeSite): Verdict {
+/** A restarted member or a successor does not change its version later, so another one halts the run at once. */
+function finalVersionRight(here: NodeSite): Verdict {
   const { plan, move } = here;
   const version = own(here)?.version;
   if (version === undefined) return notYet('version-right', 'it does not report its version yet');
-  const wanted = plan.inPlace?.expectsVersion === true ? plan.serviceVersion : (move.was?.version ?? version);
+  const isRestart = plan.strategy === 'restart';
+  const isPlanned = !isRestart || plan.inPlace?.expectsVersion === true;
+  const wanted = isPlanned ? plan.serviceVersion : (move.was?.version ?? version);
+  const subject = isRestart ? 'it has returned with' : 'its successor runs';
   return version === wanted
     ? holds('version-right', `it runs ${version}`)
-    : no('version-right', `it has returned with version ${version} instead of ${wanted}`, {
+    : no('version-right', `${subject} version ${version} instead of ${wanted}`, {
         version,
         wanted,
       });

@@ -10,7 +10,7 @@ import { replacementReady, replacementRunning } from '../gates/replacement.js';
 import { hasNoSentinel } from '../gates/replicas.js';
 import { credentialsLast, leadershipElsewhere, snapshotInspected } from '../gates/safety.js';
 import { sentinelReadable } from '../gates/whole-again.js';
-import { type NodeSite, replacementOf, type Step } from '../site.js';
+import { expectedMembers, type NodeSite, replacementOf, type Step } from '../site.js';
 
 /** Launches the replacement from the pinned template version. */
 export const launch: Step<NodeSite> = {
@@ -117,8 +117,7 @@ function handOverEffect(here: NodeSite): Effect | null {
   const { freshMs } = plan.settings;
   if (plan.service.leadership !== 'transfer' || isUnnecessary(here)) return null;
   if (leaderOf(observation, freshMs) !== node.name) return null;
-  const able = plan.nodes
-    .map((one) => one.name)
+  const able = (plan.strategy === 'group' ? expectedMembers(here) : plan.nodes.map((one) => one.name))
     .filter((name) => name !== node.name && isHealthyVoter(observation, name, freshMs))
     .filter((name) => answerOf(observation, name, freshMs)?.mayLead !== false);
   // Transfer leadership to a member that is already replaced, if possible, so that it moves only once per upgrade.

@@ -14,12 +14,14 @@ export const setGuard: Step<Site> = {
   before: [],
   act: ({ observation, plan }) => {
     const { guard } = observation.service;
-    return plan.forms === 'no' && guard.kind === 'off' ? { kind: 'set-guard', found: guard.settings } : null;
+    const isNeeded = plan.forms === 'no' && plan.strategy !== 'group';
+    return isNeeded && guard.kind === 'off' ? { kind: 'set-guard', found: guard.settings } : null;
   },
   after: [
     ({ observation, plan }) => {
       const { kind } = observation.service.guard;
       if (plan.forms === 'yes') return holds('guard-on', 'no cluster exists yet');
+      if (plan.strategy === 'group') return holds('guard-on', 'no member is stopped before its removal');
       if (kind === 'not-needed') return holds('guard-on', describeNoGuard(plan.service));
       return kind === 'on'
         ? holds('guard-on', 'the guard is on')

@@ -149,7 +149,8 @@ function isMemberWithData(here: NodeSite): boolean {
   return isListed(here, here.subject) === true && volume?.kind === 'mounted' && volume.empty !== true;
 }
 
-function hasActed({ progress, subject }: Site, step: StepName): Verdict {
+/** Gate: the service has answered a step's call. */
+export function hasActed({ progress, subject }: Site, step: StepName): Verdict {
   return subjectOf(progress, subject).steps[step]?.kind === 'acted'
     ? holds(on, 'the service has confirmed it')
     : notYet(on, 'the service has not confirmed it yet');

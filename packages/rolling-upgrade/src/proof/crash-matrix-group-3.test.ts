@@ -1,0 +1,3 @@
+import { crashMatrix } from '../test-support/crash-matrix.js';
+
+crashMatrix('group', 3);

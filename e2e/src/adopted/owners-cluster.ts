@@ -57,12 +57,14 @@ export class OwnersCluster implements AsyncDisposable {
   /**
    * Creates a cluster with plain Terraform, as a team would have before adopting it. Builds an old and a new image unless they exist, and
    * starts on the old one. `service` names a folder beside this file, whose `.tf` and `.tfvars` files are added to `main.tf` or replace
-   * it. `beside` is an existing cloud to use and leave running; by default a new one is started.
+   * it. `beside` is an existing cloud to use and leave running; by default a new one is started. `imagesOf` names another folder for
+   * the images.
    */
   static async make(
     service: string,
     say: (line: string) => void,
     beside: RehearsalCloud | null = null,
+    imagesOf: string = service,
   ): Promise<OwnersCluster> {
     const place =
       beside ??
@@ -75,9 +77,9 @@ export class OwnersCluster implements AsyncDisposable {
       }));
     const folder = await mkdtemp(join(tmpdir(), 'moult-owner-'));
     try {
-      const v1 = await buildImage(place, `${service}/image/v1`, say);
-      const hasNewImage = existsSync(join(import.meta.dirname, service, 'image/v2'));
-      const images = { v1, v2: hasNewImage ? await buildImage(place, `${service}/image/v2`, say) : v1 };
+      const v1 = await buildImage(place, `${imagesOf}/image/v1`, say);
+      const hasNewImage = existsSync(join(import.meta.dirname, imagesOf, 'image/v2'));
+      const images = { v1, v2: hasNewImage ? await buildImage(place, `${imagesOf}/image/v2`, say) : v1 };
       const { privateKey, publicKey } = newLoginKey('team');
       await writeFile(join(folder, 'team.key'), privateKey, { mode: 0o600 });
       const own = (await readdir(join(import.meta.dirname, service))).filter((file) =>

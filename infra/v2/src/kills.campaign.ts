@@ -27,6 +27,9 @@ type OtherStep =
   | 'snapshot-root'
   | 'replace-root'
   | 'complete-snapshot'
+  | `${string}-standby`
+  | `${string}-successor`
+  | 'remove-peer'
   | `${string}-data`;
 type StepName = Exclude<Extract<Entry['fact'], { readonly kind: 'step-started' }>['step'], OtherStep>;
 

@@ -222,3 +222,10 @@ export {
 export { inspectRestart, type RestartFacts } from './restart/inspect-restart.js';
 export type { RestartNode } from './restart/restart-node.js';
 export { SshRestarts } from './restart/ssh-restarts.js';
+export {
+  type LaunchSettings,
+  type LaunchSource,
+  nameLaunchSource,
+  parseLaunchSource,
+} from './adopted/launch-source.js';
+export { type GroupSurvey, ScalingGroupClient } from './adopted/scaling-group.js';

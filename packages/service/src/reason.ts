@@ -20,6 +20,7 @@ export const reasonCodes = [
   'other-node-out',
   'resize-refused',
   'restart-refused',
+  'group-refused',
   'would-remove-members',
   'root-not-replaceable',
   'cluster-exists',

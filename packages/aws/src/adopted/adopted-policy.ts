@@ -17,6 +17,8 @@ export interface AdoptedScope {
   readonly site: AdoptedSite;
   /** The names of its instances' Auto Scaling groups, if any. */
   readonly groups?: readonly string[];
+  /** Set to also allow the strategy `group`, which replaces the instances of these groups. */
+  readonly replacesMembers?: true;
   /** The name or ARN of the SSM parameter with the members' token or password. Omit if the credential comes from elsewhere. */
   readonly parameter?: string;
   /** Set to also allow `check-image`, whose trial instance gets a copy of a node's data. */
@@ -108,24 +110,48 @@ function recordStatement(scope: AdoptedScope): Omit<Statement, 'Effect'> {
   };
 }
 
-/** Permissions to suspend Auto Scaling processes that would replace a node while it reboots. */
+const replacementReads = [
+  'autoscaling:DescribeLaunchConfigurations',
+  'autoscaling:DescribeLifecycleHooks',
+  'autoscaling:DescribeScalingActivities',
+  'ec2:DescribeLaunchTemplateVersions',
+];
+
+const replacementChanges = [
+  'autoscaling:CompleteLifecycleAction',
+  'autoscaling:EnterStandby',
+  'autoscaling:ExitStandby',
+  'autoscaling:TerminateInstanceInAutoScalingGroup',
+  'autoscaling:UpdateAutoScalingGroup',
+];
+
+/** Permissions to suspend Auto Scaling processes that would replace a node while it reboots, and to replace members through the group. */
 function groupStatements({
   partition,
   account,
   region,
   groups = [],
+  replacesMembers,
 }: AdoptedScope): readonly Omit<Statement, 'Effect'>[] {
   if (groups.length === 0) return [];
   const all = `arn:${partition}:autoscaling:${region}:${account}:autoScalingGroup:*:autoScalingGroupName`;
   return [
     {
       Sid: 'LookAtGroups',
-      Action: ['autoscaling:DescribeAutoScalingGroups', 'autoscaling:DescribeInstanceRefreshes'],
+      Action: [
+        'autoscaling:DescribeAutoScalingGroups',
+        'autoscaling:DescribeInstanceRefreshes',
+        ...(replacesMembers ? replacementReads : []),
+      ],
       Resource: ['*'],
     },
     {
       Sid: 'HoldGroups',
-      Action: ['autoscaling:ResumeProcesses', 'autoscaling:SuspendProcesses'],
+      Action: [
+        'autoscaling:ResumeProcesses',
+        'autoscaling:SuspendProcesses',
+        ...(replacesMembers ? replacementChanges : []),
+      ],
       Resource: groups.map((name) => `${all}/${name}`),
     },
   ];

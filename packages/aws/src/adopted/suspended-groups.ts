@@ -44,15 +44,17 @@ export interface ScalingGroupState {
   readonly graceSeconds: number;
 }
 
+/** Creates a client of Auto Scaling. Each change that Moult makes names an instance or an absolute value, so it is retried like a read. */
+export function createGroupClient(options: ClientOptions): AutoScalingClient {
+  return withAllPages(new AutoScalingClient({ ...clientSettings(options), retryStrategy: new ReadRetry() }));
+}
+
 /** Reads, suspends and resumes the Auto Scaling groups of an adopted cluster. */
 export class GroupSuspension implements Disposable {
   readonly #client: AutoScalingClient;
 
   constructor(options: ClientOptions) {
-    // Suspending and resuming are idempotent, so they are retried like reads.
-    this.#client = withAllPages(
-      new AutoScalingClient({ ...clientSettings(options), retryStrategy: new ReadRetry() }),
-    );
+    this.#client = createGroupClient(options);
   }
 
   /** The groups of these names that exist. */
@@ -99,10 +101,13 @@ export class GroupSuspension implements Disposable {
   }
 }
 
-/** The Auto Scaling processes of each group that could disrupt an upgrade and are not suspended yet. Pure. */
-export function processesToSuspend(groups: readonly ScalingGroupState[]): readonly SuspendedGroup[] {
+/** The `wanted` processes of each group that are not suspended yet. By default, those are the ones that could disrupt an upgrade. Pure. */
+export function processesToSuspend(
+  groups: readonly ScalingGroupState[],
+  wanted: readonly string[] = harmful,
+): readonly SuspendedGroup[] {
   return groups
-    .map(({ name, suspended }) => ({ name, processes: harmful.filter((one) => !suspended.includes(one)) }))
+    .map(({ name, suspended }) => ({ name, processes: wanted.filter((one) => !suspended.includes(one)) }))
     // Skip groups with nothing to suspend, because AWS would treat an empty list as every process.
     .filter(({ processes }) => processes.length > 0);
 }

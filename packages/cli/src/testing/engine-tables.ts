@@ -53,6 +53,12 @@ const steps: Readonly<Record<Exclude<StepName, DataStep | RootStep>, string>> = 
   'run-script': 'runs the script of `restart --run`',
   reboot: 'reboots the instance, and waits for its boot',
   'finish-restart': 'checks that a script has restarted no other member',
+  'enter-standby': 'puts the old instance of a group into standby',
+  'identify-successor': 'waits until the member on the new instance answers',
+  'withdraw-member': 'in an abort: removes the successor from the cluster',
+  'terminate-successor': 'in an abort: terminates the successor',
+  'remove-peer': 'in an abort: removes a peer that the successor has left behind',
+  'exit-standby': 'in an abort: returns the old instance to service',
   'remove-unused': 'terminates unused instances after an abort',
   'restore-guard': "restores the service's settings",
 };

@@ -110,7 +110,9 @@ function sayAdopted(
   say(`${cluster.name} is adopted: its record is in the state bucket${unchanged}`);
   for (const line of newVolumeLines(survey, cluster, stateBefore)) say(line);
   for (const line of isUpgradable ? imageLines(cluster) : []) say(line);
-  const next = isUpgradable ? hints.other('plan', '--image ami-…') : hints.other('restart');
+  const target = isUpgradable ? '--image ami-…' : '--template-version N';
+  const canPlan = isUpgradable || listUsable(survey.findings).includes('group');
+  const next = canPlan ? hints.other('plan', target) : hints.other('restart');
   reportOutcome(account, { lines: [], next });
 }
 

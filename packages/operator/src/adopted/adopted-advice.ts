@@ -8,10 +8,13 @@ import {
 } from '@moult/rolling-upgrade/internal';
 import type { CommandHints } from '../messages/command-hints.js';
 import type { Differences, NodeAdvice, RepairAdvice } from '../rollout/managed-cluster.js';
+import { findPlannedRequest, formatRequest } from './group/group-request.js';
 
 /** The advice on the members of an adopted cluster. Pure. */
 export function adviseOnAdopted(hints: CommandHints, progress: Progress, seen: Observation): NodeAdvice {
-  const repair = findRepair(hints, progress, seen);
+  // While a group's run is unfinished, a member may be joining or leaving, and only that run resolves either.
+  const isInGroupRun = progress.plan?.strategy === 'group' && progress.phase.kind !== 'finished';
+  const repair = isInGroupRun ? { out: [], problems: [] } : findRepair(hints, progress, seen);
   const differences = findDifferences(hints, progress);
   return { repair, ...(differences && { differences }) };
 }
@@ -109,9 +112,13 @@ function findDifferences(hints: CommandHints, { plan, phase, subjects }: Progres
   if (remaining.length === 0 || remaining.length === plan.nodes.length) return undefined;
   return {
     problems: [`The nodes differ: the aborted run has not changed ${remaining.join(', ')}.`],
-    next:
-      plan.intent === 'rollback'
-        ? hints.other('rollback')
-        : hints.other('upgrade', `--image ${plan.image.id}`),
+    next: plan.intent === 'rollback' ? hints.other('rollback') : hints.other('upgrade', formatTarget(plan)),
   };
+}
+
+function formatTarget(plan: Plan): string {
+  const request = findPlannedRequest(plan);
+  return request === null
+    ? `--image ${plan.image.id}`
+    : `${formatRequest(request)} --service-version ${plan.serviceVersion}`;
 }

@@ -73,7 +73,7 @@ export function previousTarget({ plan, phase }: Progress): Required<RolloutTarge
 
 /**
  * The moves that replaced a root volume.
- * @throws {CommandFailed} (4) after a script.
+ * @throws {CommandFailed} (4) after a script, or a replacement through a group.
  */
 function listUndoableMoves(plan: Plan | null): Plan['moves'] {
   if (plan?.inPlace?.script !== undefined)
@@ -82,6 +82,11 @@ function listUndoableMoves(plan: Plan | null): Plan['moves'] {
       4,
       'The last run changed the nodes with a script, which only another script can undo.',
     );
+  if (plan?.strategy === 'group')
+    throw CommandFailed.of('nothing-to-roll-back', 4, [
+      'The last run replaced members through their Auto Scaling group, so no old root volume remains. While it is unfinished, abort keeps the current member.',
+      'To go back, revert the launch template or launch configuration of the group, and upgrade to it.',
+    ]);
   return plan === null || plan.strategy === 'restart' ? [] : plan.moves;
 }
 

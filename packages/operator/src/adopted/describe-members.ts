@@ -19,8 +19,8 @@ import type { Described } from '../rollout/managed-cluster.js';
 import { listMemberFindings } from '../rollout/member-findings.js';
 import { adviseOnAdopted } from './adopted-advice.js';
 import type { AdoptedSession } from './adopted-session.js';
-import { observeAdopted } from './adopted-target.js';
 import { describeExpiry, findUnreadCertificates } from './certificate-ends.js';
+import { observeAdopted } from './observe-adopted.js';
 
 /** Prints the health of every member of an adopted cluster. Returns its record and the members' answers. */
 export async function describeMembers(session: AdoptedSession, progress: Progress): Promise<Described> {

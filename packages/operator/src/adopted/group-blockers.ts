@@ -1,4 +1,4 @@
-import { GroupSuspension, type ScalingGroupState } from '@moult/aws/internal';
+import { type GroupSurvey, GroupSuspension, type ScalingGroupState } from '@moult/aws/internal';
 import { shellWord } from '../messages/shell-word.js';
 import type { Account } from './cluster/account.js';
 import type { AdoptedCluster } from './cluster/record.js';
@@ -94,9 +94,29 @@ function refreshRunning(name: string, region: string): Finding {
     kind: 'refused',
     reason: 'account-not-ready',
     says: `an instance refresh of the Auto Scaling group ${name} is running, and would replace the nodes.`,
-    next: formatAwsCommand(
-      region,
-      `autoscaling cancel-instance-refresh --auto-scaling-group-name ${shellWord(name)}`,
-    ),
+    next: formatCancellation(name, region),
   };
+}
+
+/** The reason, if there is one, why an instance refresh rules out the strategy `group`. A denied call is no evidence that none runs. Pure. */
+export function describeRefresh(
+  name: string,
+  refresh: GroupSurvey['refresh'],
+  region: string,
+): readonly string[] {
+  if (refresh === 'none') return [];
+  return refresh === 'unknown'
+    ? [
+        `it is unknown whether ${name} has a running instance refresh: allow autoscaling:DescribeInstanceRefreshes`,
+      ]
+    : [
+        `an instance refresh of ${name} is running, and knows nothing of the quorum: remove instance_refresh from its Terraform, and run ${formatCancellation(name, region)}`,
+      ];
+}
+
+function formatCancellation(name: string, region: string): string {
+  return formatAwsCommand(
+    region,
+    `autoscaling cancel-instance-refresh --auto-scaling-group-name ${shellWord(name)}`,
+  );
 }

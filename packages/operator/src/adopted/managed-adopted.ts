@@ -8,12 +8,13 @@ import type {
   CheckedRollout,
 } from '../rollout/managed-cluster.js';
 import { readCallerIdentity } from '@moult/aws/internal';
+import type { Plan } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { memoize } from '../account/memoize.js';
 import { observeCurrentRun, isRunnerGone, runUnderWay } from '../state/current-run.js';
 import { rollBackCluster } from '../rollout/rollback.js';
 import { runSituation } from '../rollout/situation.js';
-import { adoptedDeployment, adoptedTarget, observeAdopted } from './adopted-target.js';
+import { adoptedDeployment, adoptedTarget } from './adopted-target.js';
 import { checkReplacement } from './check-replacement.js';
 import { chooseAdoptedImage, type RolloutTarget } from './choose-image.js';
 import { loadAdoptableService } from './cluster/services.js';
@@ -26,6 +27,9 @@ import { previewImageCheck, requireSafeImage } from './require-safe-image.js';
 import { describeSuspension, resumeGroups } from './suspended-groups.js';
 import type { OperationCommand } from '../state/operation.js';
 import type { AdoptedSession } from './adopted-session.js';
+import { isPlannedRequest, readGroupRequest } from './group/group-request.js';
+import { createGroupTarget, type GroupTarget } from './group-target.js';
+import { observeAdopted } from './observe-adopted.js';
 import { requireUpgradable } from './strategies.js';
 import { runRecordsOf } from './with-adopted-lease.js';
 
@@ -33,6 +37,10 @@ import { runRecordsOf } from './with-adopted-lease.js';
 export interface AdoptedOptions {
   /** The target image: an AMI id, an AMI name or an SSM parameter. Without it, `upgrade` can only resume a run. */
   readonly image?: string | undefined;
+  /** Instead of an image: the version of the launch template from which the nodes' Auto Scaling group launches their successors. */
+  readonly templateVersion?: number | string | undefined;
+  /** Instead of an image: the launch configuration from which it does so. */
+  readonly launchConfiguration?: string | undefined;
   readonly serviceVersion?: string | undefined;
   /** False turns the write probe off. */
   readonly writes?: boolean | undefined;
@@ -58,11 +66,60 @@ export async function readManagedAdopted(
     verifiesWrites,
     opened: await open(),
   }));
+  const { say, hints } = account;
+  const runner = await createRunner({ account, cluster }, options);
+  const records = runRecordsOf(account, cluster);
+  const last = await observeCurrentRun(records);
+  const wanted = memoize(() => resolveNamedTarget({ account, cluster }, options));
+  const record = runUnderWay(last);
+  const request = readGroupRequest(options);
+  const group = request && { request, serviceVersion: options.serviceVersion, settings: account.settings };
+  const isOtherTarget = record !== null && (await namesOtherTarget(last.progress.plan, options, wanted));
+  const ofAnyRun = {
+    writes: options.writes,
+    acceptDowntime: options.acceptDowntime,
+    acceptLoss: acceptedLosses,
+  };
+  const reread = (): Promise<ManagedCluster> => readManagedAdopted({ account, cluster }, open, ofAnyRun);
+  return {
+    runner,
+    records,
+    last,
+    situation: runSituation(last, await isRunnerGone(records, last)) ?? {
+      kind: 'created',
+      applied: '',
+      releases: [],
+    },
+    context: {
+      release: isOtherTarget ? '' : (record?.release ?? ''),
+      previous: undefined,
+      hasRollbackImage: true,
+      isAdopted: true,
+      environment: cluster.name,
+      state: `s3://${records.place.bucket}/${records.place.prefix}`,
+      hints,
+      finishRollback: hints.other('rollback'),
+    },
+    forCommand(this: ManagedCluster, command) {
+      return addSteps(this, command, { account, cluster, acceptedLosses, connect, wanted, group, reread });
+    },
+    describe: async () => {
+      for (const line of await describeSuspension(account, cluster)) say(line);
+      return describeMembers(await connect(), last.progress);
+    },
+    finalizer: () => loadAdoptedFinalizer({ account, cluster }, connect),
+  };
+}
+
+async function createRunner(
+  { account, cluster }: Omit<AdoptedSession, 'opened'>,
+  options: AdoptedOptions,
+): Promise<Runner> {
   const { holder, say, hints, interrupts, now } = account;
   const frontend = account.frontend;
   // Only the wording depends on the service here, and `pause` must work even if it cannot be loaded.
   const service = await loadAdoptableService(account.services, cluster.service).catch(() => undefined);
-  const runner: Runner = {
+  return {
     holder,
     say,
     hints,
@@ -71,7 +128,7 @@ export async function readManagedAdopted(
     now,
     writeProbe: options.writes === false ? 'off' : 'on',
     acceptedDowntime: options.acceptDowntime,
-    acceptedLosses,
+    acceptedLosses: options.acceptLoss,
     report: 'on',
     settings: account.settings,
     onEvent: frontend.onEvent,
@@ -85,65 +142,52 @@ export async function readManagedAdopted(
       frontend,
     },
   };
-  const records = runRecordsOf(account, cluster);
-  const last = await observeCurrentRun(records);
-  const wanted = memoize(() => resolveNamedTarget({ account, cluster }, options));
-  const record = runUnderWay(last);
-  // An adopted cluster's target is an image, not a release. Without --image, the unfinished run continues.
-  const named = record === null || options.image === undefined ? undefined : (await wanted()).image.id;
-  const isOtherImage = named !== undefined && named !== last.progress.plan?.image.id;
-  const { image: _, serviceVersion: __, verifyWrites: ___, ...ofAnyRun } = options;
-  const reread = (): Promise<ManagedCluster> => readManagedAdopted({ account, cluster }, open, ofAnyRun);
-  return {
-    runner,
-    records,
-    last,
-    situation: runSituation(last, await isRunnerGone(records, last)) ?? {
-      kind: 'created',
-      applied: '',
-      releases: [],
-    },
-    context: {
-      release: isOtherImage ? '' : (record?.release ?? ''),
-      previous: undefined,
-      hasRollbackImage: true,
-      isAdopted: true,
-      environment: cluster.name,
-      state: `s3://${records.place.bucket}/${records.place.prefix}`,
-      hints,
-      finishRollback: hints.other('rollback'),
-    },
-    forCommand(this: ManagedCluster, command) {
-      return addSteps(this, command, { account, cluster, acceptedLosses, connect, wanted, reread });
-    },
-    describe: async () => {
-      for (const line of await describeSuspension(account, cluster)) say(line);
-      return describeMembers(await connect(), last.progress);
-    },
-    finalizer: () => loadAdoptedFinalizer({ account, cluster }, connect),
-  };
+}
+
+/** An adopted cluster's target is an image or a launch source, not a release. Without one, the unfinished run continues. */
+async function namesOtherTarget(
+  plan: Plan | null,
+  options: AdoptedOptions,
+  wanted: AdoptedParts['wanted'],
+): Promise<boolean> {
+  const request = readGroupRequest(options);
+  if (request !== null) return !isPlannedRequest(plan, request);
+  return (
+    options.image !== undefined &&
+    (plan?.strategy === 'group' || (await wanted()).image.id !== plan?.image.id)
+  );
 }
 
 /** An adopted cluster, and the functions that connect to it, resolve its target and read it again. */
 interface AdoptedParts extends Omit<AdoptedSession, 'opened'> {
   readonly connect: () => Promise<AdoptedSession>;
   readonly wanted: () => ReturnType<typeof resolveNamedTarget>;
+  /** Null unless the options name a launch source. */
+  readonly group: GroupTarget | null;
   readonly reread: () => Promise<ManagedCluster>;
 }
 
 function addSteps(managed: ManagedCluster, command: OperationCommand, parts: AdoptedParts): AdmittedCluster {
-  const { account, cluster, connect, wanted } = parts;
+  const { account, cluster, connect, wanted, group } = parts;
   const { records, last, context } = managed;
   const { hints, release } = context;
+  const openTarget = async (forImage: typeof createPreviewTarget): Promise<Target> => {
+    const session = await connect();
+    return group === null
+      ? forImage(session, await wanted())
+      : createGroupTarget(session, group, adoptedDeployment(session));
+  };
+  const isInGroup =
+    group !== null || (runUnderWay(last) !== null && last.progress.plan?.strategy === 'group');
   const admitted: AdmittedCluster = {
     ...managed,
     scope: { records, hints, request: { command, release } },
     preview: async () => ({
       hasChanges: false,
       result: {},
-      target: createPreviewTarget(await connect(), await wanted()),
+      target: await openTarget(createPreviewTarget),
     }),
-    check: async () => adoptedTarget(await connect(), await wanted()),
+    check: () => openTarget(adoptedTarget),
     prepare: (checked) => prepare(parts, checked),
     previous: async () => {
       const target = await loadRollbackTarget(account, cluster.name, last.progress);
@@ -151,7 +195,7 @@ function addSteps(managed: ManagedCluster, command: OperationCommand, parts: Ado
       requireUpgradable(account, cluster);
       return { ...admitted, check: async (request) => checkRollback(await connect(), target, request) };
     },
-    rollBack: async () => rollBackCluster(await parts.reread()),
+    rollBack: isInGroup ? undefined : async () => rollBackCluster(await parts.reread()),
     resume: async () => adoptedDeployment(await connect()),
     checkAbort: async () => refuseStranded((await connect()).opened.observationPorts, last.progress, hints),
   };
@@ -184,7 +228,7 @@ async function resolveNamedTarget(
 ): Promise<RolloutTarget> {
   if (image === undefined)
     throw CommandFailed.ofInput(
-      'The option --image is required: an AMI ID, an AMI name or an SSM parameter.',
+      'The option --image is required: an AMI ID, an AMI name or an SSM parameter. For members in an Auto Scaling group, --template-version or --launch-configuration can replace it.',
     );
   return {
     image: await chooseAdoptedImage(account, cluster, image),
@@ -223,7 +267,7 @@ async function checkRollback(
 }
 
 async function prepare(
-  { account, cluster, acceptedLosses }: Omit<AdoptedSession, 'opened'>,
+  { account, cluster, acceptedLosses, connect }: AdoptedParts,
   checked: CheckedRollout | null,
 ): Promise<Target> {
   if (checked === null)
@@ -235,11 +279,14 @@ async function prepare(
     );
   const { target, planned } = checked;
   if (planned.kind === 'nothing-to-do') {
+    await (await connect()).opened.group?.store();
     // A killed command may have left Auto Scaling suspended.
     await resumeGroups(account, cluster);
     return target;
   }
   const { plan } = planned;
+  // A successor holds no data until it joins, and the old member stays until it is proved, so its image needs no trial.
+  if (plan.strategy === 'group') return target;
   await checkReplacement(account, cluster, plan, 'run');
   if (plan.intent === 'upgrade')
     await requireSafeImage(account, { cluster, image: plan.image, acceptedLosses });

@@ -6,19 +6,12 @@ import {
   type Ec2Parts,
   Ec2Roots,
   type RootSshPool,
-  runScript,
   S3ArchiveDigests,
   siteOf,
   SshRestarts,
-  type SshSession,
 } from '@moult/aws/internal';
-import type { Ports, ServiceRules } from '@moult/rolling-upgrade';
-import {
-  type Machines,
-  type Outcome,
-  type ObservedService,
-  settingsSchema,
-} from '@moult/rolling-upgrade/internal';
+import type { Ports, ServiceDriver, ServiceRules } from '@moult/rolling-upgrade';
+import type { Machines, Outcome, ObservedService } from '@moult/rolling-upgrade/internal';
 import { journalOf } from '../state/current-run.js';
 import { DeadlineExtension, type ExtensiblePorts } from '../rollout/observe-until-healthy.js';
 import type {
@@ -31,25 +24,22 @@ import type {
 import { openLease } from '../state/lease.js';
 import { memoize } from '../account/memoize.js';
 import { runnerClock } from '../account/runner-clock.js';
-import { stableDials } from '../account/stable-dials.js';
 import type { DamageTable } from '../rollout/damaging-version.js';
 import { provideSnapshotKey } from '../rollout/snapshot-key.js';
 import type { RoleNames } from '../messages/role-names.js';
 import type { Account } from './cluster/account.js';
 import { expiryLines, readShownCertificates, type ShownCertificates } from './certificate-ends.js';
-import { openMachineSessions } from './machine-sessions.js';
-import { readMemberAccess } from './cluster/member-access.js';
 import { connectionOf, memberObserver, type MemberReach } from './cluster/member-reach.js';
-import { type AdoptedCluster, adoptedPlace } from './cluster/record.js';
+import { type AdoptedCluster, adoptedPlace, findOnlyGroup } from './cluster/record.js';
+import { Roster } from './cluster/roster.js';
 import { type AdoptableService, loadRecordedService } from './cluster/services.js';
+import { GroupConnection, type GroupParts } from './group-connection.js';
+import { openMemberRoutes } from './member-routes.js';
 import { readScript } from './restart-script.js';
 import { toRestartNode } from './survey/restart-hazards.js';
 
 /** How long volume snapshots are kept (ms): two weeks. Once the new version has written data, a snapshot is the only way to roll back. */
 const keepSnapshotsMs = 14 * 86_400_000;
-
-/** SSH timeout (ms). A running machine accepts a login within a second; after this the member counts as unreachable. */
-const sshTimeoutMs = 3_000;
 
 /** An open connection to the machines and members of an adopted cluster. */
 export interface AdoptedConnection extends AsyncDisposable {
@@ -69,6 +59,8 @@ export interface AdoptedConnection extends AsyncDisposable {
   readonly workload?: AdoptableService['adoption']['workload'];
   /** Reads the certificates that the members present, once. */
   readonly certificates?: () => Promise<ShownCertificates>;
+  /** Absent unless all nodes are in one Auto Scaling group, and the service can replace its members. */
+  readonly group?: GroupConnection | undefined;
   /** SSH sessions to the cluster's instances. */
   readonly sessions: RootSshPool;
   /** Tunnels to an address as seen from a node's own machine. */
@@ -79,28 +71,25 @@ export interface AdoptedConnection extends AsyncDisposable {
 export async function openAdopted(account: Account, cluster: AdoptedCluster): Promise<AdoptedConnection> {
   const { clients, stateBucket: bucket } = account;
   const { ec2, ec2Reads, s3 } = clients;
-  const { name, unit, nodes } = cluster;
+  const { name, unit } = cluster;
   const service = await loadRecordedService(account.services, cluster);
   const { adoption } = service;
   const place = adoptedPlace(bucket, name);
   const clock = runnerClock();
   const now = (): number => clock.now();
-  const site = { name, unit, nodes, leaveCommand: adoption.leaveCommand ?? [] };
+  const roster = new Roster(cluster);
+  const site = {
+    name,
+    unit,
+    leaveCommand: adoption.leaveCommand ?? [],
+    get nodes() {
+      return roster.cluster.nodes;
+    },
+  };
   const pins = new S3Pins(s3, { ...place, prefix: `${place.prefix}pins/` });
   const digests = new S3ArchiveDigests(s3, { ...place, prefix: `${place.prefix}carried-files/` });
-  const [sshPool, access] = await Promise.all([
-    openMachineSessions(account, cluster, pins),
-    readMemberAccess(adoption, account),
-  ]);
   const deadlines = new DeadlineExtension();
-  const reach: MemberReach = {
-    nodes,
-    units: new Map(nodes.map((node) => [node.name, node.unit ?? unit])),
-    access,
-    now,
-    memberMs: settingsSchema.safeParse(account.settings).data?.memberMs,
-    ...routesOver(sshPool, cluster, deadlines),
-  };
+  const { sshPool, reach } = await openMemberRoutes(account, roster, { adoption, pins, deadlines, now });
   const { timeLimit } = account;
   const connection = timeLimit?.apply(connectionOf(reach), service) ?? connectionOf(reach);
   const keyValue = service.keyValue?.bind(service, connection);
@@ -109,12 +98,13 @@ export async function openAdopted(account: Account, cluster: AdoptedCluster): Pr
   const inside = { site, sshPool, now };
   const observer = new AdoptedObserver({ ...inside, ec2Reads, extraMs: deadlines.extraMs });
   const roots = new Ec2Roots({ ...parts, site }, { keepSnapshotsMs });
-  const restarts = createRestarts(account, cluster, service, { ...parts, sshPool });
-  const members = memberObserver(service, connection);
+  const restarts = createRestarts(account, roster, service, { ...parts, sshPool });
+  const group = openGroup(service, { account, roster, connection, sessions: sshPool }, { ...parts, sshPool });
+  const members = roster.follow(() => memberObserver(service, connection));
   // Certificate expiry is checked only once, however often a plan observes the members, and never during a run.
-  const certificates = memoize(() => readShownCertificates(adoption, nodes, reach, connection));
-  const observe: typeof members.look = async (...query) => {
-    const [seen, { shown }] = await Promise.all([members.look(...query), certificates()]);
+  const certificates = memoize(() => readShownCertificates(adoption, site.nodes, reach, connection));
+  const observe: ServiceDriver['look'] = async (...query) => {
+    const [seen, { shown }] = await Promise.all([members().look(...query), certificates()]);
     const more = expiryLines(shown, now());
     return more.length === 0 ? seen : { ...seen, cautions: [...(seen.cautions ?? []), ...more] };
   };
@@ -133,8 +123,9 @@ export async function openAdopted(account: Account, cluster: AdoptedCluster): Pr
       belongings: new Ec2Attachments({ ...parts, site: siteOf(site) }, { keepSnapshotsMs, per: 'attempt' }),
       guests: new AdoptedGuests(inside, digests),
       restarts,
-      ...createDriverPorts(service, {
-        connection: { ...connection, memberMs },
+      ...createDriverPorts(service, roster, {
+        connection,
+        memberMs,
         rules,
         snapshots,
         snapshotKey: provideSnapshotKey(s3, account.region, place),
@@ -147,70 +138,82 @@ export async function openAdopted(account: Account, cluster: AdoptedCluster): Pr
     ...(keyValue === undefined ? {} : { writer: keyValue }),
     markerWrites: (plan) => service.markerWrites?.(connection, plan),
     workload: adoption.workload,
+    group,
     sessions: sshPool,
-    [Symbol.asyncDispose]: () => sshPool[Symbol.asyncDispose](),
+    [Symbol.asyncDispose]: () => {
+      group?.[Symbol.dispose]();
+      return sshPool[Symbol.asyncDispose]();
+    },
   };
 }
+
+type RestartParts = Omit<Ec2Parts, 'site'> & { readonly sshPool: RootSshPool };
 
 function createRestarts(
   account: Account,
-  cluster: AdoptedCluster,
+  roster: Roster,
   service: AdoptableService,
-  { sshPool, ...parts }: Omit<Ec2Parts, 'site'> & { readonly sshPool: RootSshPool },
+  { sshPool, ...parts }: RestartParts,
 ): SshRestarts {
-  const nodes = new Map(cluster.nodes.map((node) => [node.instance, toRestartNode(cluster, node, service)]));
+  const { cluster } = roster;
+  const findNode = (instance: string): ReturnType<typeof toRestartNode> | undefined => {
+    const node = roster.cluster.nodes.find((one) => one.instance === instance);
+    return node && toRestartNode(cluster, node, service);
+  };
   return new SshRestarts(
     { ...parts, site: siteOf(cluster) },
-    {
-      sshPool,
-      keepSnapshotsMs,
-      findNode: (instance) => nodes.get(instance),
-      readScript: (digest) => readScript(account, cluster, digest),
-    },
+    { sshPool, keepSnapshotsMs, findNode, readScript: (digest) => readScript(account, cluster, digest) },
   );
 }
 
-/** Creates a run's driver on a copy of the connection, whose `memberMs` the engine can raise. */
-function createDriverPorts(
-  service: Pick<ServiceDefinition, 'driver'>,
-  input: DriverInput,
-): Pick<Ports, 'driver' | 'setMemberMs'> {
-  const connection = { ...input.connection };
-  return {
-    driver: service.driver({ ...input, connection }),
-    setMemberMs: (ms) => void (connection.memberMs = ms),
-  };
+function openGroup(
+  service: AdoptableService,
+  parts: Pick<GroupParts, 'account' | 'connection' | 'roster' | 'sessions'>,
+  restartParts: RestartParts,
+): GroupConnection | undefined {
+  const { adoption } = service;
+  const { replacement } = adoption;
+  const name = findOnlyGroup(parts.roster.cluster);
+  if (replacement === undefined || name === undefined) return undefined;
+  // A member that is removed may leave the cluster when its unit stops.
+  const leaving = { ...service, adoption: { ...adoption, leaveCommand: [] } };
+  const units = createRestarts(parts.account, parts.roster, leaving, restartParts);
+  return new GroupConnection({ ...parts, name, replacement, units });
 }
 
-/** Tunnels and scripts over the SSH sessions to a cluster's instances. */
-function routesOver(
-  sshPool: RootSshPool,
-  { nodes }: AdoptedCluster,
-  { extraMs }: DeadlineExtension,
-): Pick<MemberReach, 'extraMs' | 'forward' | 'roundTripMs' | 'run'> {
-  const stable = stableDials();
-  const instanceOf = (node: string): string => nodes.find((one) => one.name === node)?.instance ?? '';
-  const sessionOf = (node: string): Promise<SshSession> =>
-    sshPool.open(instanceOf(node), sshTimeoutMs + extraMs());
+/**
+ * Creates a run's driver on a copy of the connection, whose `memberMs` the engine can raise. A driver reads the nodes only once, so another
+ * one takes over when they change, as it does when a run is resumed.
+ */
+function createDriverPorts(
+  service: Pick<ServiceDefinition, 'driver'>,
+  roster: Roster,
+  { memberMs, ...input }: DriverInput & Pick<ClusterConnection, 'memberMs'>,
+): Pick<Ports, 'driver' | 'setMemberMs'> {
+  let raisedMs = memberMs;
+  const current = roster.follow(() => {
+    const connection = { ...input.connection, memberMs: raisedMs };
+    return { connection, driver: service.driver({ ...input, connection }) };
+  });
+  const get = (_: unknown, key: keyof ServiceDriver): unknown => {
+    const { driver } = current();
+    const value: unknown = Reflect.get(driver, key);
+    return typeof value === 'function' ? value.bind(driver) : value;
+  };
   return {
-    extraMs,
-    roundTripMs: () => sshPool.roundTripMs(),
-    forward: async (node, { host, port }) => {
-      await sessionOf(node);
-      // Each connection looks up the SSH session again, which reopens a session that has ended in the meantime.
-      return stable({ instance: instanceOf(node), host, port }, async () =>
-        (await sessionOf(node)).forward(host, port),
-      );
+    driver: new Proxy<ServiceDriver>(current().driver, { get }),
+    setMemberMs: (ms) => {
+      raisedMs = ms;
+      current().connection.memberMs = ms;
     },
-    run: async (node, script) => runScript(await sessionOf(node), script),
   };
 }
 
 const never = (): Promise<Outcome> =>
   Promise.resolve({
     kind: 'refused',
-    because: 'Instances of an adopted cluster are never launched, stopped or terminated.',
+    because: 'Only their Auto Scaling group launches and terminates the instances of an adopted cluster.',
   });
 
-/** Instances of an adopted cluster are never launched, stopped or terminated. */
+/** Only their Auto Scaling group launches and terminates the instances of an adopted cluster. */
 const machines: Machines = { launch: never, stop: never, terminate: never };

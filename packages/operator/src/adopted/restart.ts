@@ -2,13 +2,12 @@ import { readCredentialsExpiry } from '@moult/aws/internal';
 import type { Observation } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { requireEnoughConnections } from '../account/connection-limit.js';
-import { isProduction } from '../definition/production.js';
-import { refuseDamagingUpgrade } from '../rollout/damaging-version.js';
 import type { ManagedCluster, PlannedRollout, Target } from '../rollout/managed-cluster.js';
 import { neededMs } from '../rollout/observe-until-healthy.js';
 import { buildRestartRelease, type Restart, restartCluster } from '../rollout/restart.js';
 import type { AdoptedSession } from './adopted-session.js';
-import { adoptedDeployment, nodesOf, observeAdopted, refuseUnreachable } from './adopted-target.js';
+import { adoptedDeployment } from './adopted-target.js';
+import { nodesOf, observeAdopted, refuseDamage, refuseUnreachable } from './observe-adopted.js';
 import { loadKnownRoots, rememberRoots } from './remembered-roots.js';
 import { inspectForRestart } from './restart-blockers.js';
 import { storeScript } from './restart-script.js';
@@ -90,13 +89,13 @@ async function addFindings(
 
 /** A restart with a script or a named version is an upgrade by other means, so the rules of the environment apply. They delay no repair. */
 function refuseUnsafeChange(
-  { account, cluster, opened }: AdoptedSession,
+  session: AdoptedSession,
   { serviceVersion, skipRehearsal }: AdoptedRestart,
   planned: PlannedRollout,
 ): void {
   if (serviceVersion === undefined || planned.kind !== 'planned' || planned.plan.intent === 'heal') return;
-  if (account.isProduction === true || isProduction({ environment: cluster.name }))
-    refuseDamagingUpgrade(opened.service, planned);
+  refuseDamage(session, planned);
+  const { account, cluster } = session;
   if (account.requiresRehearsal === true && skipRehearsal === undefined)
     throw CommandFailed.of(
       'not-rehearsed',

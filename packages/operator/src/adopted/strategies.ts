@@ -1,18 +1,32 @@
 import { CommandFailed, type Reason } from '@moult/service';
 import type { Account } from './cluster/account.js';
 import type { AdoptedCluster } from './cluster/record.js';
-import { type Finding, findingLines, selectBlockers, strategies, type Strategy } from './survey/finding.js';
+import {
+  type Finding,
+  findingLines,
+  listConcerned,
+  returningStrategies,
+  selectBlockers,
+  strategies,
+  type Strategy,
+} from './survey/finding.js';
+import { isGroupOffered } from './survey/offer-group.js';
 
 const commands: Readonly<Record<Strategy, string>> = {
   restart: 'restart',
   reboot: 'restart --reboot',
   run: 'restart --run',
   upgrade: 'upgrade',
+  group: 'upgrade --template-version or --launch-configuration',
 };
+
+function listOffered(findings: readonly Finding[]): readonly Strategy[] {
+  return isGroupOffered(findings) ? strategies : returningStrategies;
+}
 
 /** The strategies that no finding blocks. Pure. */
 export function listUsable(findings: readonly Finding[]): readonly Strategy[] {
-  return strategies.filter((one) => selectBlockers(findings, [one]).length === 0);
+  return listOffered(findings).filter((one) => selectBlockers(findings, [one]).length === 0);
 }
 
 /** Formats the findings, except those that {@link describeStrategies} shows or that concern only a blocked strategy. Pure. */
@@ -29,9 +43,10 @@ export function describeFindings(findings: readonly Finding[]): readonly string[
 
 /** Says which strategies the cluster can use, and what each of the others needs. Pure. */
 export function describeStrategies(findings: readonly Finding[]): readonly string[] {
-  return strategies.flatMap((strategy) => {
+  return listOffered(findings).flatMap((strategy) => {
     const blockers = selectBlockers(findings, [strategy]);
-    if (blockers.length === 0) return [`✓ ${commands[strategy]} can be used`];
+    const condition = strategy === 'group' ? ', if plan finds no blocker in the group (experimental)' : '';
+    if (blockers.length === 0) return [`✓ ${commands[strategy]} can be used${condition}`];
     return [
       `${commands[strategy]} cannot be used yet:`,
       ...findingLines(blockers).map((line) => `  ${line}`),
@@ -43,12 +58,12 @@ export function describeStrategies(findings: readonly Finding[]): readonly strin
 export function recordBlockers(findings: readonly Finding[]): Pick<AdoptedCluster, 'blockers' | 'version'> {
   const blockers = findings.flatMap((finding) => {
     if (finding.kind !== 'refused') return [];
-    const { reason, strategies: only = strategies, node, says, next } = finding;
+    const { reason, node, says, next } = finding;
     // A line of a script may hold a secret, and these blockers are found again before every run.
     const isQuoted = reason === 'user-data-destroys-data' || reason === 'boot-script-destroys-data';
     return {
       reason,
-      strategies: only,
+      strategies: listConcerned(finding),
       ...(node && { node }),
       says: isQuoted ? says.replace(/: ".*/, '.') : says,
       ...(next && { next }),

@@ -1,34 +1,19 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { PutObjectCommand } from '@aws-sdk/client-s3';
 import {
   GroupSuspension,
-  keepUnknownKeys,
-  type ParsedRecord,
-  parseRecord,
   processesToSuspend,
   removeObject,
   type ScalingGroupState,
   type SuspendedGroup,
 } from '@moult/aws/internal';
-import { errorMessage, type Guests, type RunEnd } from '@moult/rolling-upgrade/internal';
-import { z } from 'zod';
+import { errorMessage, type Guests, isLeaving, type RunEnd } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
-import { readObject } from '../account/read-object.js';
 import { shellWord } from '../messages/shell-word.js';
 import type { Account } from './cluster/account.js';
-import { type AdoptedCluster, adoptedPlace } from './cluster/record.js';
+import type { AdoptedCluster } from './cluster/record.js';
 import { groupsOf, markHealthyCommand } from './group-blockers.js';
 import { formatAwsCommand } from '../messages/aws-command.js';
-
-/** An entry of `held-groups.json`, the list of Auto Scaling processes that Moult has suspended. */
-interface NotedGroup extends SuspendedGroup {
-  /** The lease holder name of the last command that relied on the suspension. Earlier Moult versions do not write it. */
-  readonly holder?: string | undefined;
-}
-
-const noteSchema: z.ZodType<readonly NotedGroup[]> = z.array(
-  z.object({ name: z.string(), processes: z.array(z.string()).min(1), holder: z.string().optional() }),
-);
+import { merged, noteAt, readNote, writeNote } from './suspension-note.js';
 
 /**
  * The shortest and longest wait (s) for nodes to pass load balancer health checks. By default a target needs five checks, 30 s apart. The
@@ -49,18 +34,23 @@ type Pause = (ms: number, signal: AbortSignal) => Promise<void>;
  * Suspends the Auto Scaling processes that would replace a rebooting node. They are recorded first, so that after a kill the next command resumes
  * exactly those, and none that the owner suspended.
  */
-export async function suspendGroups(account: Account, cluster: AdoptedCluster): Promise<void> {
+export async function suspendGroups(
+  account: Account,
+  cluster: AdoptedCluster,
+  wanted?: readonly string[],
+): Promise<void> {
   const names = groupsOf(cluster);
   if (names.length === 0) return;
   using client = new GroupSuspension(account.cloud.client);
   const noted = await readNote(account, cluster);
-  const active = processesToSuspend(await client.describe(names));
+  const active = processesToSuspend(await client.describe(names), wanted);
   const { holder } = account;
   const all = merged(noted, active).map((group) => ({ ...group, holder }));
   if (active.length > 0 || noted.some((group) => group.holder !== holder))
     await writeNote(account, cluster, all);
   await client.hold(active);
-  for (const { name, processes } of active)
+  // A run that replaces members resumes and suspends one process at a time, which is routine.
+  for (const { name, processes } of active.filter((one) => wanted === undefined || one.processes.length > 1))
     account.say(`Auto Scaling group ${name}: ${processes.join(', ')} suspended until the run ends`);
 }
 
@@ -79,6 +69,14 @@ export function suspendingBeforeStop(guests: Guests, account: Account, cluster: 
   };
 }
 
+/** The work of {@link withGroupsSuspended}. */
+interface SuspendedWork<End> {
+  readonly work: () => Promise<End>;
+  readonly isOver: (end: End) => Promise<boolean> | boolean;
+  /** The processes to suspend. Default: those that would replace a rebooting node. */
+  readonly wanted?: readonly string[];
+}
+
 /**
  * Runs work that stops nodes while Auto Scaling is suspended, and resumes it once all nodes are back. If an abort leaves a node out of service, the run
  * that recovers it resumes Auto Scaling.
@@ -86,22 +84,23 @@ export function suspendingBeforeStop(guests: Guests, account: Account, cluster: 
 export async function withGroupsSuspended<End>(
   account: Account,
   cluster: AdoptedCluster,
-  {
-    work,
-    isOver,
-  }: { readonly work: () => Promise<End>; readonly isOver: (end: End) => Promise<boolean> | boolean },
+  { work, isOver, wanted }: SuspendedWork<End>,
 ): Promise<End> {
-  await suspendGroups(account, cluster);
-  let resumes = false;
+  await suspendGroups(account, cluster, wanted);
+  let isResumed = false;
   try {
     const end = await work();
-    resumes = await isOver(end);
-    if (resumes) await resumeGroups(account, cluster);
+    if (!(await isOver(end))) return end;
+    await resumeGroups(account, cluster);
+    isResumed = true;
     return end;
   } finally {
     const names = groupsOf(cluster).join(', ');
-    if (!resumes && names !== '')
+    if (!isResumed && names !== '') {
       account.say(`Auto Scaling stays suspended for ${names} until a run ends with all nodes in service`);
+      // This must not hide the error that has ended the work.
+      for (const line of await listHeldProcesses(account, cluster).catch(() => [])) account.say(line);
+    }
   }
 }
 
@@ -169,9 +168,10 @@ function refuseUnhealthy(
 ): void {
   const lines = noted.flatMap(({ name, processes }) => {
     const instances = groups.find((group) => group.name === name)?.instances ?? [];
-    const marked = nodes.filter(({ instance }) =>
-      instances.some(({ id, healthy }) => id === instance && !healthy),
-    );
+    // The group's own listing counts, because a run may have replaced the recorded instances.
+    const marked = instances
+      .filter((one) => !one.healthy && !isLeaving(one))
+      .map(({ id }) => ({ instance: id, name: nodes.find(({ instance }) => instance === id)?.name ?? id }));
     if (marked.length === 0) return [];
     return [
       `The Auto Scaling group ${name} stays suspended: it has marked ${marked.map((node) => node.name).join(', ')} as unhealthy, and would terminate them.`,
@@ -194,45 +194,15 @@ export async function describeSuspension(
   return [`Auto Scaling is suspended for ${names.join(', ')}, until a run ends with all nodes in service`];
 }
 
-/** Merges newly suspended processes with the recorded ones, without duplicates. Pure. */
-function merged(
-  noted: readonly SuspendedGroup[],
-  more: readonly SuspendedGroup[],
-): readonly SuspendedGroup[] {
-  const names = [...new Set([...noted, ...more].map(({ name }) => name))];
-  return names.map((name) => {
-    const processes = [...noted, ...more].filter((one) => one.name === name).flatMap((one) => one.processes);
-    return { name, processes: [...new Set(processes)] };
+/** One line per group with the processes that Moult has suspended, and that still are. */
+async function listHeldProcesses(account: Account, cluster: AdoptedCluster): Promise<readonly string[]> {
+  using client = new GroupSuspension(account.cloud.client);
+  const noted = await readNote(account, cluster);
+  return (await client.describe(noted.map(({ name }) => name))).flatMap(({ name, suspended }) => {
+    const held = noted
+      .flatMap((one) => (one.name === name ? one.processes : []))
+      .filter((one) => suspended.includes(one));
+    const because = 'so that it neither launches nor terminates an instance by itself';
+    return held.length === 0 ? [] : `  ${name}: ${held.toSorted().join(', ')}, ${because}`;
   });
-}
-
-function noteAt(
-  { stateBucket }: Account,
-  { name }: AdoptedCluster,
-): { readonly bucket: string; readonly key: string } {
-  const { bucket, prefix } = adoptedPlace(stateBucket, name);
-  return { bucket, key: `${prefix}held-groups.json` };
-}
-
-async function readNote(account: Account, cluster: AdoptedCluster): Promise<readonly NotedGroup[]> {
-  return (await readStored(account, cluster))?.value ?? [];
-}
-
-async function readStored(
-  account: Account,
-  cluster: AdoptedCluster,
-): Promise<ParsedRecord<readonly NotedGroup[]> | null> {
-  const { bucket, key } = noteAt(account, cluster);
-  const text = await readObject(account.clients.s3, bucket, key);
-  return text === null ? null : parseRecord(`s3://${bucket}/${key}`, text, noteSchema);
-}
-
-async function writeNote(
-  account: Account,
-  cluster: AdoptedCluster,
-  held: readonly NotedGroup[],
-): Promise<void> {
-  const { bucket: Bucket, key: Key } = noteAt(account, cluster);
-  const Body = JSON.stringify(keepUnknownKeys(held, await readStored(account, cluster), ['name']));
-  await account.clients.s3.send(new PutObjectCommand({ Bucket, Key, Body }));
 }

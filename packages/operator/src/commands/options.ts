@@ -71,6 +71,20 @@ export const imageOption: OptionDeclaration = {
   spellings: ['adopted'],
 };
 
+/** The targets of an adopted cluster whose Auto Scaling group replaces its members. */
+export const groupOptions: readonly OptionDeclaration[] = [
+  {
+    flags: '--template-version <number>',
+    says: 'replace the members through their Auto Scaling group, which must launch this version of its template (experimental)',
+    spellings: ['adopted'],
+  },
+  {
+    flags: '--launch-configuration <name>',
+    says: 'like --template-version, for a group that has this launch configuration',
+    spellings: ['adopted'],
+  },
+];
+
 /** The version in that image. */
 export const serviceVersionOption: OptionDeclaration = {
   flags: '--service-version <version>',

@@ -68,6 +68,8 @@ type Rule = readonly [
   isBroken: (definition: ResolvedCluster, place: Parameters<typeof resolvedProblems>[1]) => boolean,
 ];
 
+const adoptedImageKeys = ['id', 'templateVersion', 'launchConfiguration'] as const;
+
 const rules: readonly Rule[] = [
   ...(['clusterSettings', 'logicalSlots', 'pointInTimeRecovery'] as const).map((key): Rule => [
     key,
@@ -86,14 +88,19 @@ const rules: readonly Rule[] = [
   ],
   [
     'image.id',
-    'an adopted cluster needs the id of your image',
-    ({ image }, { isAdopted }) => isAdopted && image.id === undefined,
+    'an adopted cluster needs the id of your image, or the templateVersion or launchConfiguration of its Auto Scaling group',
+    ({ image }, { isAdopted }) => isAdopted && adoptedImageKeys.every((key) => image[key] === undefined),
   ],
   [
-    'image.id',
-    'is only for adopted clusters: remove it, and run moult build',
-    ({ image }, { isAdopted }) => !isAdopted && image.id !== undefined,
+    'image',
+    'has several of id, templateVersion and launchConfiguration: keep one',
+    ({ image }) => adoptedImageKeys.filter((key) => image[key] !== undefined).length > 1,
   ],
+  ...adoptedImageKeys.map((key): Rule => [
+    `image.${key}`,
+    'is only for adopted clusters: remove it, and run moult build',
+    ({ image }, { isAdopted }) => !isAdopted && image[key] !== undefined,
+  ]),
   [
     'image.files',
     'two files have the same destination: remove one',

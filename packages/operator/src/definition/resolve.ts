@@ -225,7 +225,7 @@ async function readImage(
   folder: string,
   where: string,
 ): Promise<{ readonly image: ResolvedImage; readonly contents: ClusterSource['contents'] }> {
-  const { base, debian, id, architecture = 'x86_64', files = [], scripts = [], tests = [] } = options;
+  const { base, debian, architecture = 'x86_64', files = [], scripts = [], tests = [] } = options;
   const contents = new Map<string, Buffer>();
   const read = async (from: string, key: string, to?: string): Promise<ResolvedFile> => {
     const saved = await readLimited(resolve(folder, from)).catch((error: unknown) => {
@@ -242,7 +242,7 @@ async function readImage(
   const image: ResolvedImage = {
     ...(base === undefined ? {} : { base }),
     ...(debian === undefined ? {} : { debian }),
-    ...(id === undefined ? {} : { id }),
+    ...selectAdoptedImage(options),
     architecture,
     files: await Promise.all(
       files.map(async ({ from, to, mode = 0o644 }, at) => ({
@@ -264,3 +264,14 @@ async function readLimited(path: string): Promise<Buffer> {
     throw new Error(`it is larger than ${String(maxFileMiB)} MiB; download it in a script`);
   return readFile(path);
 }
+
+/** The keys that name the image of an adopted cluster. */
+function selectAdoptedImage({ id, templateVersion, launchConfiguration }: AdoptedImage): AdoptedImage {
+  return {
+    ...(id === undefined ? {} : { id }),
+    ...(templateVersion === undefined ? {} : { templateVersion }),
+    ...(launchConfiguration === undefined ? {} : { launchConfiguration }),
+  };
+}
+
+type AdoptedImage = Pick<ResolvedImage, 'id' | 'launchConfiguration' | 'templateVersion'>;

@@ -29,6 +29,9 @@ export interface ResolvedImage {
   readonly refreshed?: string;
   /** The image of an adopted cluster. */
   readonly id?: string;
+  /** Instead of `id`: the version of the launch template, or the launch configuration, of its Auto Scaling group. */
+  readonly templateVersion?: number;
+  readonly launchConfiguration?: string;
 }
 
 /** A cluster in one environment as plain data, with overrides and defaults applied. This is a stored format. */
@@ -144,6 +147,8 @@ export const resolvedSchema: z.ZodType<ResolvedCluster> = z.looseObject({
     recipe: z.record(z.string(), z.string()).exactOptional(),
     refreshed: z.string().exactOptional(),
     id: z.string().exactOptional(),
+    templateVersion: z.int().exactOptional(),
+    launchConfiguration: z.string().exactOptional(),
   }),
   nodes: z.int().min(3),
   instanceType: z.string(),

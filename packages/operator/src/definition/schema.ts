@@ -95,6 +95,8 @@ const options = {
     tests: list(path).exactOptional(),
     folder: path.exactOptional(),
     id: text.regex(/^ami-[0-9a-f]{8,17}$/, 'must be an image id like ami-0123456789abcdef0').exactOptional(),
+    templateVersion: z.int('must be a version number').positive('must be a version number').exactOptional(),
+    launchConfiguration: text.exactOptional(),
   }).exactOptional(),
   nodes: z.number('must be a number').exactOptional(),
   instanceType: text.toLowerCase().exactOptional(),

@@ -31,7 +31,7 @@ export async function refuseUnrehearsedUpgrade(
   const strict = definitions.find(({ requireRehearsal }) => requireRehearsal);
   if (strict === undefined) return;
   const where = definedAs(strict);
-  const because = `${name} is the environment ${where.environment} of ${where.cluster} in moult.config.ts, which requires a rehearsal. Set image.id there, and upgrade it with apply.`;
+  const because = `${name} is the environment ${where.environment} of ${where.cluster} in moult.config.ts, which requires a rehearsal. Set its image there, and upgrade it with apply.`;
   throw CommandFailed.of('not-rehearsed', 4, because, definedHints(line, where).other('apply'));
 }
 

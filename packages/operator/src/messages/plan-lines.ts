@@ -201,9 +201,18 @@ function callLines({ service, intent }: Plan): readonly string[] {
 function gateLines(plan: Plan): readonly string[] {
   if (plan.forms === 'yes' || plan.moves.length === 0) return [];
   const { passes, pollMs, bakeMs, canaryBakeMs, deadlinesMs } = plan.settings;
+  const gates =
+    plan.strategy === 'group'
+      ? [
+          'before a successor is launched: every member is a healthy voter; the group is suspended, has its planned size, and would launch the planned image',
+          `before the old member is removed: its successor has applied every entry that preceded it; ${describeReturnGates(plan)}`,
+        ]
+      : [
+          `before a node goes down: ${describeStopGates(plan)}`,
+          `before it counts as back: ${describeReturnGates(plan)}`,
+        ];
   return [
-    `before a node goes down: ${describeStopGates(plan)}`,
-    `before it counts as back: ${describeReturnGates(plan)}`,
+    ...gates,
     `bake time: ${spanText(bakeMs)} (canary: ${spanText(canaryBakeMs)}), with ${String(passes)} consecutive health checks about ${spanText(pollMs)} apart; the run halts if a node is not healthy within ${spanText(deadlinesMs.prove)}`,
   ];
 }

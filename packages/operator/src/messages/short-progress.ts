@@ -20,6 +20,9 @@ const unhealthyMs = 5_000;
 const milestones: Partial<Record<StepName, string>> = {
   'test-replacement': 'the new system passed its boot test',
   'take-down': 'stopped',
+  'enter-standby': 'in standby, and still a voter',
+  'terminate-successor': 'it has no successor any more',
+  'exit-standby': '✓ in service again',
   'run-script': 'the script has succeeded',
   reboot: 'rebooted',
   prove: '✓ healthy',
@@ -44,6 +47,8 @@ export class ShortProgress {
   /** When each unhealthy member is shown next. */
   readonly #reminders = new Reminders();
   readonly #waits: WaitLines;
+  /** The name of each node's successor in an Auto Scaling group. */
+  readonly #successors = new Map<string, string>();
   #members: ObservedService['members'] = [];
   #leader: string | null = null;
   #start: number | undefined;
@@ -84,16 +89,26 @@ export class ShortProgress {
       this.#out.add(fact.subject);
     if (fact.kind !== 'step-passed') return null;
     const { subject, step } = fact;
+    if (step === 'identify-successor') return [this.#format(subject, this.#introduceSuccessor(fact))];
     const text = milestones[step];
     if (text === undefined || (step === 'take-down' && this.#absent.includes(subject))) return [];
     if (step !== 'prove') return [this.#format(subject, text)];
     return [this.#format(subject, this.#concludeNode(subject, text))];
   }
 
+  /** A successor is expected to be unhealthy while it joins. */
+  #introduceSuccessor({ subject, says, result }: Extract<Fact, { kind: 'step-passed' }>): string {
+    const name = String(result?.['name']);
+    this.#successors.set(subject, name);
+    this.#out.add(name);
+    return says;
+  }
+
   #concludeNode(node: string, text: string): string {
     if (this.#isShrink) return '✓ the cluster is healthy without it';
-    this.#out.delete(node);
-    return text + this.#describeVersion(node);
+    const member = this.#successors.get(node) ?? node;
+    this.#out.delete(member);
+    return (member === node ? text : `✓ ${member} votes, and has the data`) + this.#describeVersion(member);
   }
 
   /** Only a repeated step has the engine's reason. The reason of a pause or a check is a user's text. */

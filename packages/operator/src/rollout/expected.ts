@@ -4,7 +4,13 @@ import { type Plan, spanText } from '@moult/rolling-upgrade/internal';
  * EC2's time per node, excluding the bake time (ms): about 20 s to boot, 1 to 4 s each to attach and detach, and about 20 s for a new root
  * volume (AWS's figures).
  */
-const machineMs = { swap: 15_000, replace: 45_000, 'replace-root-volume': 45_000, restart: 0 } as const;
+const machineMs = {
+  swap: 15_000,
+  replace: 45_000,
+  'replace-root-volume': 45_000,
+  restart: 0,
+  group: 60_000,
+} as const;
 
 /** The boot time of the first new instance (ms). Later instances add no time, because they boot while the previous node is replaced. */
 const firstBootMs = 25_000;
@@ -34,6 +40,8 @@ export function expectedLine(plan: Estimated & Pick<Plan, 'forms' | 'resize'>): 
   const minutes = Math.ceil(expectedMs(plan) / 60_000);
   const unit = listWaves(plan).length === plan.moves.length ? 'node' : 'wave';
   const start = `expected: about ${String(minutes)} min, one ${unit} out at a time`;
+  if (plan.strategy === 'group')
+    return `expected: about ${String(minutes)} min, plus the time of the group's user data, hooks and load balancer; no member is out`;
   if (plan.inPlace?.script !== undefined) return `${start}, plus the time of the script on each node`;
   if (plan.service.restartMs !== undefined)
     return `${start}, for about ${spanText(estimateAbsenceMs(plan))} plus the time that it takes to catch up`;

@@ -31,7 +31,10 @@ export function derivedChecks({ plan, rows: all, quorum, run }: DerivedFrom): re
   const joining = new Set(plan.moves.filter(({ change }) => change === 'join').map(({ node }) => node));
   const returning = rows.filter(({ node }) => !joining.has(node));
   return [
-    ...kept.flatMap(([fact, name]) => keptCheck(name, returning, (row) => row[fact])),
+    // A group's successor has a volume, an address and an id of its own.
+    ...(plan.strategy === 'group' ? [] : kept).flatMap(([fact, name]) =>
+      keptCheck(name, returning, (row) => row[fact]),
+    ),
     ...(run === 'done' ? [...instances(plan, returning), ...versions(plan, rows)] : []),
     ...quorumHeld(quorum),
   ];

@@ -16,7 +16,7 @@ export interface PlanShape {
   /** The plan's identity, SHA-256 in hex. */
   readonly hash: string;
   readonly intent: 'create' | 'upgrade' | 'heal' | 'scale' | 'rollback' | 'restart';
-  readonly strategy: 'swap' | 'replace' | 'replace-root-volume' | 'restart';
+  readonly strategy: 'swap' | 'replace' | 'replace-root-volume' | 'restart' | 'group';
   readonly service: string;
   readonly serviceVersion: string;
   readonly nodes: number;
@@ -31,7 +31,7 @@ export interface PlanShape {
 export const planShapeSchema: z.ZodType<PlanShape> = z.strictObject({
   hash: z.string(),
   intent: z.enum(['create', 'upgrade', 'heal', 'scale', 'rollback', 'restart']),
-  strategy: z.enum(['swap', 'replace', 'replace-root-volume', 'restart']),
+  strategy: z.enum(['swap', 'replace', 'replace-root-volume', 'restart', 'group']),
   service: z.string(),
   serviceVersion: z.string(),
   nodes: z.int().positive(),

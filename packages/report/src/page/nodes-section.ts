@@ -8,6 +8,8 @@ import { describePlace, duration, unknown } from '../words.js';
 /** Two tables with a row per node: its identity before and after, and the cost of its replacement. */
 export function nodesSection({ nodes, plan, quorum }: RunReport): Section {
   const hasLeader = quorum?.leaderless !== true && plan.moves.every(({ place }) => place !== 'replica');
+  // A group's successor has a volume, an address and an id of its own.
+  const kept = plan.strategy === 'group' ? moved : same;
   const identity = table({
     caption: 'Every node, before and after',
     head: ['Node', 'Zone', 'Instance', 'Volume', 'Address', 'Node id', 'Version'],
@@ -15,9 +17,9 @@ export function nodesSection({ nodes, plan, quorum }: RunReport): Section {
       whole(node.node),
       whole(node.zone),
       moved(node.instance),
-      same(node.volume),
-      same(node.address),
-      same(node.nodeId, long),
+      kept(node.volume),
+      kept(node.address),
+      kept(node.nodeId, long),
       moved(node.version),
     ]),
   });
@@ -65,9 +67,9 @@ function unsampled({ outMs }: NodeRow): string {
 }
 
 /** Formats a value that is expected to change. */
-function moved({ before, after }: BeforeAfter): Content {
-  if (before === after) return code(after);
-  return html`${code(before)} → ${code(after)}`;
+function moved({ before, after }: BeforeAfter, show = code): Content {
+  if (before === after) return show(after);
+  return html`${show(before)} → ${show(after)}`;
 }
 
 /** Formats a value that must not change, and highlights a difference. */

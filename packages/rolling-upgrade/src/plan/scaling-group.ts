@@ -44,9 +44,12 @@ function listGroupProblems({ release, states }: Request, group: ObservedScalingG
       : [
           `the desired capacity of ${name} is ${String(desired)}, but the cluster has ${String(states.length)} members`,
         ]),
-    ...instances.flatMap(({ id, lifecycle }) => {
-      if (!own.includes(id)) return `${id} is in ${name}, but runs no member of the cluster`;
-      return lifecycle === 'InService' ? [] : `${id} is ${lifecycle}, not InService`;
+    ...instances.flatMap(({ id, lifecycle, member }) => {
+      if (lifecycle === 'Standby')
+        return `${id} is in standby: return it to service, or terminate it through the group once its member has left`;
+      if (lifecycle !== 'InService') return `${id} is ${lifecycle}, not InService`;
+      const because = 'because' in member ? ` (${member.because})` : '';
+      return own.includes(id) ? [] : `${id} is in ${name}, but runs no known member of the cluster${because}`;
     }),
     ...states.flatMap(({ spec, instance }) =>
       byId(group.instances).has(instance?.id ?? '') ? [] : `${spec.name} has no instance in ${name}`,

@@ -69,12 +69,15 @@ type Change = (world: World) => unknown;
 const refusals: Record<string, Change> = {
   'would launch version 3 of lt-kv, not version 2': ({ group }) => (group.version = 3),
   'an instance refresh is running': ({ group }) => (group.blockers = ['an instance refresh is running']),
-  'the desired capacity of kv is 2': ({ group }) => { group.desired = 2; group.suspend(['Terminate']); },
-  'i-001 is Standby': ({ group }) => {
+  'the desired capacity of kv is 2': ({ group }) => {
+    group.desired = 2;
+    group.suspend(['Terminate']);
+  },
+  'i-001 is in standby': ({ group }) => {
     group.suspend(['Launch']);
     group.carryOut({ kind: 'enter-standby', instance: 'i-001' });
   },
-  'runs no member of the cluster': ({ group }) => (group.desired = 4),
+  'runs no known member of the cluster': ({ group }) => (group.desired = 4),
   'kv-2 is not a healthy voter': (world) => world.lose('kv-2'),
   'the members list the peer dead': ({ service }) => (service.voters = [...service.voters, 'dead']),
 };
@@ -100,10 +103,19 @@ const changes: Record<string, [StepName, Change]> = {
   'would now launch version 2 of lt-kv with ami-3': ['hand-over', ({ group }) => (group.image = 'ami-3')],
   'was launched from version 2 of lt-kv with ami-3': [
     'enter-standby',
-    ({ group }) => { group.image = 'ami-3'; group.apply(); },
+    ({ group }) => {
+      group.image = 'ami-3';
+      group.apply();
+    },
   ],
   'the desired capacity of kv is now 4': ['launch', ({ group }) => (group.desired = 4)],
-  'has launched several instances': ['launch', ({ group }) => { group.max = 4; group.apply(); }],
+  'has launched several instances': [
+    'launch',
+    ({ group }) => {
+      group.max = 4;
+      group.apply();
+    },
+  ],
   'an instance refresh is running': [
     'launch',
     ({ group }) => (group.blockers = ['an instance refresh is running']),

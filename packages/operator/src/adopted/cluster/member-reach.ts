@@ -21,12 +21,14 @@ export interface MemberReach extends MemberTiming {
 
 /**
  * Creates the `ClusterConnection` through which a service's code reaches the members. Callers should reuse it, because a service may cache
- * its login per connection.
+ * its login per connection. It follows any later change of the nodes in `reach`.
  */
 export function connectionOf(reach: MemberReach): ClusterConnection {
   const { tls, login, secrets = new Map<string, string>() } = reach.access;
   return {
-    nodes: reach.nodes.map(({ name }) => name),
+    get nodes() {
+      return reach.nodes.map(({ name }) => name);
+    },
     now: reach.now,
     memberMs: reach.memberMs,
     ...(reach.roundTripMs === undefined ? {} : { roundTripMs: reach.roundTripMs }),
@@ -36,11 +38,17 @@ export function connectionOf(reach: MemberReach): ClusterConnection {
     secrets: () => Promise.resolve(secrets),
     adopted: {
       ...(login === undefined ? {} : { login }),
-      ...(reach.units === undefined ? {} : { units: reach.units }),
-      users: new Map(reach.nodes.flatMap(({ name, user }) => (user === undefined ? [] : [[name, user]]))),
-      addresses: new Map(
-        reach.nodes.flatMap(({ name, address }) => (address === undefined ? [] : [[name, address]])),
-      ),
+      get units() {
+        return reach.units ?? new Map<string, string>();
+      },
+      get users() {
+        return new Map(reach.nodes.flatMap(({ name, user }) => (user === undefined ? [] : [[name, user]])));
+      },
+      get addresses() {
+        return new Map(
+          reach.nodes.flatMap(({ name, address }) => (address === undefined ? [] : [[name, address]])),
+        );
+      },
       endpoint: async (node) => {
         const api = reach.nodes.find(({ name }) => name === node)?.api;
         if (api === undefined) throw new Error(`${node} is not a node of this cluster`);

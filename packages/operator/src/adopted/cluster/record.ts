@@ -1,4 +1,9 @@
-import { PutObjectCommand, type S3Client } from '@aws-sdk/client-s3';
+import {
+  HeadObjectCommand,
+  PutObjectCommand,
+  type PutObjectCommandInput,
+  type S3Client,
+} from '@aws-sdk/client-s3';
 import {
   adoptedEnvironment,
   type AdoptedNode,
@@ -136,6 +141,12 @@ export function splitByUnit<Cluster extends Pick<AdoptedCluster, 'nodes' | 'unit
   }));
 }
 
+/** The Auto Scaling group that has all nodes, if there is one. Pure. */
+export function findOnlyGroup({ nodes }: Pick<AdoptedCluster, 'nodes'>): string | undefined {
+  const name = nodes[0]?.group;
+  return nodes.every(({ group }) => group === name) ? name : undefined;
+}
+
 /** The prefix of all adopted clusters in the state bucket. */
 const adoptedPrefix = `moult/${adoptedEnvironment}/`;
 
@@ -165,15 +176,28 @@ export async function readAdopted(
  * @throws {CommandFailed} (4) if one of that name exists.
  */
 export async function writeAdopted(s3: S3Client, bucket: string, cluster: AdoptedCluster): Promise<void> {
-  const Key = `${adoptedPlace(bucket, cluster.name).prefix}${file}`;
-  const Body = `${JSON.stringify(adoptedSchema.parse(cluster), null, 2)}\n`;
   try {
-    const write = { Bucket: bucket, Key, Body, ContentType: 'application/json', IfNoneMatch: '*' };
-    await s3.send(new PutObjectCommand(write));
+    await s3.send(new PutObjectCommand({ ...describeWrite(bucket, cluster), IfNoneMatch: '*' }));
   } catch (error) {
     if (!(error instanceof Error && error.name === 'PreconditionFailed')) throw error;
     throw CommandFailed.of('already-adopted', 4, `An adopted cluster named ${cluster.name} already exists.`);
   }
+}
+
+/** Overwrites the record of a cluster whose members were replaced. Rejects if the cluster has been released. */
+export async function rewriteAdopted(s3: S3Client, bucket: string, cluster: AdoptedCluster): Promise<void> {
+  const write = describeWrite(bucket, cluster);
+  const { ETag } = await s3.send(new HeadObjectCommand({ Bucket: bucket, Key: write.Key }));
+  await s3.send(new PutObjectCommand({ ...write, IfMatch: ETag }));
+}
+
+function describeWrite(bucket: string, cluster: AdoptedCluster): PutObjectCommandInput {
+  return {
+    Bucket: bucket,
+    Key: `${adoptedPlace(bucket, cluster.name).prefix}${file}`,
+    Body: `${JSON.stringify(adoptedSchema.parse(cluster), null, 2)}\n`,
+    ContentType: 'application/json',
+  };
 }
 
 /** The names that have objects in the state bucket: adopted clusters, and released ones whose root volumes are remembered. */

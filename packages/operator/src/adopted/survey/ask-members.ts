@@ -3,7 +3,7 @@ import type { ObservedService } from '@moult/rolling-upgrade/internal';
 import type { AdoptionSupport, ClusterHealth } from '@moult/service';
 import { connectionOf, memberObserver, type MemberReach } from '../cluster/member-reach.js';
 import type { AdoptableService } from '../cluster/services.js';
-import type { Finding } from './finding.js';
+import { type Finding, returningStrategies } from './finding.js';
 import { reasonOf } from './member-api.js';
 
 /** How often the members' health is queried before problems are reported, because the first query may come too soon after an election. */
@@ -128,6 +128,7 @@ export function memberFindings(
       kind: 'refused',
       reason: 'unsafe-setting',
       ...(endangers === 'replacement' && { strategies: ['upgrade'] }),
+      ...(endangers === 'return' && { strategies: returningStrategies }),
       node,
       says: `${setting} is ${value}: ${because}.`,
     })),

@@ -1,7 +1,10 @@
 import type { Reason } from '@moult/service';
 
-/** The ways in which Moult can change an adopted cluster: `restart`, with `--reboot`, with `--run`, and `upgrade`. */
-export const strategies = ['restart', 'reboot', 'run', 'upgrade'] as const;
+/** The ways in which Moult can change an adopted cluster: `restart`, with `--reboot`, with `--run`, `upgrade`, and `upgrade` through a group. */
+export const strategies = ['restart', 'reboot', 'run', 'upgrade', 'group'] as const;
+
+/** The strategies that stop a member, and need it to return. */
+export const returningStrategies: readonly Strategy[] = ['restart', 'reboot', 'run', 'upgrade'];
 
 /** One of {@link strategies}. */
 export type Strategy = (typeof strategies)[number];
@@ -52,9 +55,14 @@ export function selectBlockers(
   wanted: readonly Strategy[],
 ): readonly Finding[] {
   return findings.filter(
-    ({ kind, strategies: only = strategies }) =>
-      kind === 'refused' && only.some((one) => wanted.includes(one)),
+    (finding) => finding.kind === 'refused' && listConcerned(finding).some((one) => wanted.includes(one)),
   );
+}
+
+/** The strategies that a finding concerns. A unit that leaves its cluster when it stops does no harm to a member that is removed. Pure. */
+export function listConcerned(finding: Finding): readonly Strategy[] {
+  const leaves = finding.kind === 'refused' && finding.reason === 'unit-leaves-cluster';
+  return finding.strategies ?? (leaves ? returningStrategies : strategies);
 }
 
 /** The reason codes of the blockers among some findings. */

@@ -22,6 +22,7 @@ import { carriedFiles, type FileOptions, judgeLostFiles } from './lost-files.js'
 import { judgeMachine, type ServiceChoice, type SurveyedMachine, servicesDiffer } from './machines.js';
 import { reasonOf } from './member-api.js';
 import { type NamedMachine, nameMember } from './name-member.js';
+import { offerGroup } from './offer-group.js';
 import { type MachineLoginOptions, type OpenMachine, openMachines } from './open-machines.js';
 import { findRestartHazards, type KnownServices, toRestartNode } from './restart-hazards.js';
 
@@ -103,7 +104,7 @@ export async function surveyCluster(
     interrupt.throwIfAborted();
     return {
       instances,
-      findings: [...findings, ...unhealthy, ...hazards],
+      findings: [...findings, ...unhealthy, ...hazards, ...offerGroup(service, nodes)],
       members,
       readers,
       isLeaderless: !hasLeader(service.rules(emptyObservation, '').traits),
@@ -200,7 +201,8 @@ async function surveyInside(
   };
 }
 
-async function askMachine(
+/** Inspects one machine, or returns the blocker that says why it cannot be. */
+export async function askMachine(
   { instance, session }: OpenMachine,
   { services, wanted }: ServiceChoice,
   carry: readonly string[],

@@ -15,6 +15,7 @@ import { planCluster } from '../../rollout/plan.js';
 import { isOngoing } from '../../rollout/situation.js';
 import { upgradeCluster } from '../../rollout/upgrade.js';
 import type { Plan } from '@moult/rolling-upgrade/internal';
+import { formatRequest, isPlannedRequest, readGroupRequest } from '../../adopted/group/group-request.js';
 import { findImageChange, type ImageChange } from '../../definition/verified-upgrade.js';
 import { decideAction } from '../../rollout/admit-action.js';
 import { versionStep } from '../../rollout/version-step.js';
@@ -46,7 +47,8 @@ export function requireAdoptedAs(cluster: DefinedCluster, { account, cluster: re
 function adoptedChange(cluster: DefinedCluster, adopted: Adopted, managed: ManagedCluster): Change {
   const { account, cluster: record } = adopted;
   const { definition, service } = cluster;
-  const image = definition.image.id ?? '';
+  const request = readGroupRequest(definition.image);
+  const image = request === null ? (definition.image.id ?? '') : formatRequest(request);
   const basisOf = ({ pointer }: ManagedCluster['last']): PlanBasis => ({
     cluster: [account.id, account.region, cluster.environment, record.name].join('/'),
     definition: digestOf([definition, cluster.access]),
@@ -55,7 +57,10 @@ function adoptedChange(cluster: DefinedCluster, adopted: Adopted, managed: Manag
     state: digestOf([record, pointer.record && { ...pointer.record, purpose: undefined }]),
     instances: record.nodes.map(({ instance }) => instance).sort(),
   });
-  const isResume = isOngoing(managed.situation) && managed.last.progress.plan?.image.id === image;
+  const { plan: last } = managed.last.progress;
+  const isResume =
+    isOngoing(managed.situation) &&
+    (request === null ? last?.image.id === image : isPlannedRequest(last, request));
   // Only the plan shows which versions the nodes run.
   let irreversible: readonly string[] = [];
   let images: ImageChange | null = null;
@@ -93,13 +98,19 @@ export async function rehearseAdopted(
   { account, cluster: record }: Adopted,
   copy?: string,
 ): Promise<void> {
+  if (definition.image.id === undefined)
+    throw CommandFailed.of(
+      'not-supported',
+      4,
+      "A copy of an Auto Scaling group would boot with this cluster's user data and role, so it cannot be rehearsed. Apply the same image and version to another environment with --verify-writes instead.",
+    );
   account.say(
     'an adopted cluster cannot be rehearsed locally, so its image is checked on an isolated instance',
   );
   const adopted = identityOf({ account, cluster: record });
   // Safety rule: the record of an earlier pass is removed first, so that it cannot outlive a check that fails or is killed.
   await removeRehearsalRecord(home, { from: null, to: definition, adopted }, copy);
-  await checkImage(account, record, await chooseAdoptedImage(account, record, definition.image.id ?? ''));
+  await checkImage(account, record, await chooseAdoptedImage(account, record, definition.image.id));
   const path = await writeRehearsalRecord(
     home,
     {
@@ -129,6 +140,13 @@ export function withAdoptedChange<Value>(
   work: (change: Change) => Promise<Value>,
 ): Promise<Value> {
   const { image, service } = defined.definition;
-  const target = { ...options, image: image.id ?? '', serviceVersion: service.version };
+  const { id, templateVersion, launchConfiguration } = image;
+  const target = {
+    ...options,
+    image: id,
+    templateVersion,
+    launchConfiguration,
+    serviceVersion: service.version,
+  };
   return withManagedAdopted(adopted, target, (managed) => work(adoptedChange(defined, adopted, managed)));
 }

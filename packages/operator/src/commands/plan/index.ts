@@ -5,6 +5,7 @@ import type { Command } from '../command.js';
 import {
   acceptDowntimeOption,
   acceptLossOption,
+  groupOptions,
   imageOption,
   rehearsalOption,
   serviceVersionOption,
@@ -32,6 +33,7 @@ export const planCommand: Command<CommandRequest, PlanWithBasis> = {
     { flags: '--out <file>', says: 'save the plan for apply', spellings: ['defined'] },
     rehearsalOption,
     imageOption,
+    ...groupOptions,
     serviceVersionOption,
     acceptLossOption,
     acceptDowntimeOption,

@@ -3,7 +3,7 @@ import { partitionOf } from '@moult/cluster-stack/internal';
 import { alarmScope } from '../../rollout/checks/runner-checks.js';
 import type { Account } from '../../adopted/cluster/account.js';
 import { accessParameter } from '../../adopted/cluster/member-access.js';
-import type { AdoptedCluster } from '../../adopted/cluster/record.js';
+import { type AdoptedCluster, findOnlyGroup } from '../../adopted/cluster/record.js';
 import { loadAdoptableService } from '../../adopted/cluster/services.js';
 import { groupsOf } from '../../adopted/group-blockers.js';
 
@@ -27,6 +27,8 @@ export async function buildAdoptedPolicy(
     stateBucketOwner,
     site,
     groups,
+    ...(adoption.replacement !== undefined &&
+      findOnlyGroup({ nodes }) !== undefined && { replacesMembers: true }),
     ...alarmScope(checks),
     ...(parameter === undefined ? {} : { parameter }),
     ...(images === 'checked' ? { checksImages: true } : {}),

@@ -1,8 +1,8 @@
 import { gather } from '@moult/rolling-upgrade';
 import { listStalledNodes, type StalledNode } from '@moult/rolling-upgrade/internal';
-import { observeAdopted } from '../../adopted/adopted-target.js';
 import { loadRecordedService } from '../../adopted/cluster/services.js';
 import { readManagedAdopted } from '../../adopted/managed-adopted.js';
+import { observeAdopted } from '../../adopted/observe-adopted.js';
 import { openAdopted } from '../../adopted/open-adopted.js';
 import { nodesOf } from '../../provisioned/engine/release-of.js';
 import { openObservedCluster } from '../../provisioned/rollout/open-run.js';

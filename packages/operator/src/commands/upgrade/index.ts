@@ -1,6 +1,7 @@
 import type { AdoptedOptions } from '../../adopted/managed-adopted.js';
 import type { Command } from '../command.js';
 import {
+  groupOptions,
   imageOption,
   longChange,
   noBackupOption,
@@ -21,12 +22,15 @@ export const upgradeCommand: Command<CommandRequest> = {
   name: 'upgrade',
   group: 'Change',
   summary: 'upgrade the cluster to this release, or resume an upgrade',
-  says: { adopted: "replace each node's root volume with a new image, or resume an upgrade" },
+  says: {
+    adopted: "replace each node's root volume, or each member through its group, or resume an upgrade",
+  },
   example: { adopted: '--image ami-0123456789abcdef0' },
   clusters: ['provisioned', 'adopted'],
   spellings: ['release', 'adopted'],
   options: [
     imageOption,
+    ...groupOptions,
     serviceVersionOption,
     noBackupOption,
     ...rolloutOptions,

@@ -1,9 +1,12 @@
 import type { ObservedNode } from '@moult/report/internal';
+import { knownRoots } from '@moult/rolling-upgrade';
 import {
   type KnownRoot,
+  listCurrentNodes,
   type NodeSpec,
   type Observation,
   type Plan,
+  type Progress,
   rootOf,
 } from '@moult/rolling-upgrade/internal';
 
@@ -57,6 +60,31 @@ export function extractImages(
       return [name, instance === undefined ? null : (rootOf(seen, instance, roots) ?? instance).image];
     }),
   );
+}
+
+/** The nodes and their images after a run, by planned node. The row of a node that has left shows its successor. Pure. */
+export function extractEnd(
+  plan: Plan,
+  progress: Progress,
+  seen: Observation,
+): { readonly nodes: ObservedNodes; readonly images: ReadonlyMap<string, string | null> } {
+  const current = listCurrentNodes(plan, progress).map((node) =>
+    node.volume === '' ? { ...node, volume: findVolume(node.name, seen) } : node,
+  );
+  const byPlannedName = <Value>(values: ReadonlyMap<string, Value>): ReadonlyMap<string, Value> =>
+    new Map([...values.values()].map((value, at) => [plan.nodes[at]?.name ?? '', value]));
+  return {
+    nodes: byPlannedName(extractNodes(current, seen)),
+    images: byPlannedName(extractImages(current, seen, knownRoots(progress))),
+  };
+}
+
+function findVolume(node: string, { cloud }: Observation): string {
+  const instance = cloud.instances.find((one) => one.node === node)?.id;
+  const own = cloud.volumes.find(
+    ({ attachment }) => attachment.kind === 'attached' && attachment.instance === instance,
+  );
+  return own?.id ?? '';
 }
 
 function ownFirst(own: string, there: readonly string[]): string | null {

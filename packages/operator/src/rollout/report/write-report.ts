@@ -11,7 +11,6 @@ import {
   type TerraformChange,
   type TestWrites,
 } from '@moult/report/internal';
-import { knownRoots } from '@moult/rolling-upgrade';
 import {
   errorMessage,
   type Journal,
@@ -24,7 +23,7 @@ import {
 import type { WriteVerification } from '../verify-writes/write-verification.js';
 import { withAppliedChanges } from './applied-changes.js';
 import { describeImageFacts } from './image-facts.js';
-import { extractImages, extractNodes } from './observed-nodes.js';
+import { extractEnd, extractImages, extractNodes } from './observed-nodes.js';
 import { type RunBefore, readEarlierInitialState } from './run-before.js';
 import { type CommandEnd, runReport } from './run-report.js';
 
@@ -116,7 +115,7 @@ function chooseImageBefore({ plan, record }: ReportedRun, ran: readonly string[]
 
 /** Whether the run rolls out a launch template that an earlier command applied, for example one that was then refused. */
 function wasAppliedEarlier({ applied }: ReportSource, plan: Plan, { cloud }: Observation): boolean {
-  if (keepsInstances(plan) || plan.intent === 'heal') return false;
+  if (keepsInstances(plan) || plan.strategy === 'group' || plan.intent === 'heal') return false;
   if (applied.some(({ address }) => address.startsWith('aws_launch_template.'))) return false;
   const replaced = cloud.instances.filter(({ id }) => plan.moves.some(({ from }) => from === id));
   return replaced.some(({ templateVersion }) => templateVersion !== plan.template.version);
@@ -129,12 +128,11 @@ async function buildReport(
 ): Promise<RunReport> {
   const seen = after ?? (await source.observe().catch(() => null));
   const entries = await journal.read(0);
-  const running =
-    seen === null ? null : extractImages(plan.nodes, seen, knownRoots(replay(nothingYet, entries)));
+  const end = seen === null ? null : extractEnd(plan, replay(nothingYet, entries), seen);
   const images = plan.nodes.map(({ name: node }) => ({
     node,
     before: start.images.get(node) ?? null,
-    after: running?.get(node) ?? null,
+    after: end?.images.get(node) ?? null,
   }));
   const report = runReport({
     run,
@@ -144,7 +142,7 @@ async function buildReport(
     nodesBefore: start.nodes,
     releaseBefore: start.release,
     terraform: start.terraform === null ? null : withAppliedChanges(start.terraform, source.applied),
-    nodesAfter: seen === null ? null : extractNodes(plan.nodes, seen),
+    nodesAfter: end?.nodes ?? null,
     images: { from: start.image, to: await describeImage(source.ec2, plan.image) },
     environment: await source.environment(),
     clients: verification?.judge(entries),

@@ -30,8 +30,13 @@ const basePauseMs = 5_000;
 const timeoutsPerElection = 3;
 
 /** The longest time without an acknowledged write that passes (ms), without the round trips. Pure. */
-export function chooseMaxGapMs({ leadership, electionTimeoutMs = 0 }: Plan['service']): number {
-  return basePauseMs + (leadership === 'election' ? timeoutsPerElection * electionTimeoutMs : 0);
+export function chooseMaxGapMs({ strategy, service }: Pick<Plan, 'service' | 'strategy'>): number {
+  const { leadership, electionTimeoutMs = 0 } = service;
+  // In a group, a transfer may be a step-down, which an election follows.
+  return (
+    basePauseMs +
+    (leadership === 'election' || strategy === 'group' ? timeoutsPerElection * electionTimeoutMs : 0)
+  );
 }
 
 /** Turns the clients' observations into the traffic and the checks of a report. Pure. */

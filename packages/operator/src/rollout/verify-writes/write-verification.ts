@@ -134,7 +134,7 @@ export class WriteVerification {
       held: await readBack(members.listVoters(), checkedKeys, { ...members.access, catchUpMs }),
       endedAt,
       isResumed,
-      maxGapMs: chooseMaxGapMs(plan.service) + travelMs(this.#cluster?.connection),
+      maxGapMs: chooseMaxGapMs(plan) + travelMs(this.#cluster?.connection),
       whyKeysRemain: await this.#removeKeys(members),
     };
   }

@@ -65,6 +65,7 @@ import { drillInvariants } from './data/drill.js';
 import { monitoringInvariants } from './data/monitoring.js';
 import { peerRemovalInvariants } from './data/peer-removal.js';
 import { restartInvariants } from './data/restarts.js';
+import { successorInvariants } from './data/successors.js';
 import { verifiedWriteInvariants } from './data/verified-writes.js';
 import { workloadInvariants } from './data/workloads.js';
 import { checkPointRules } from './engine/check-point-rules.js';
@@ -78,6 +79,7 @@ import { repairRules } from './engine/repair-rules.js';
 import { restartRules } from './engine/restart-rules.js';
 import { rootRules } from './engine/root-rules.js';
 import { runRules } from './engine/run-rules.js';
+import { scalingGroupRules } from './engine/scaling-group-rules.js';
 import { takeDownRules } from './engine/take-down-rules.js';
 import { wayBackRules } from './engine/way-back-rules.js';
 import type { DataInvariant, Mutation } from './mutation.js';
@@ -102,6 +104,7 @@ export const engineRules: readonly Mutation[] = [
   ...checkResultRules,
   ...monitorRules,
   ...restartRules,
+  ...scalingGroupRules,
 ];
 
 /** The data invariants of docs/design/invariants.md. */
@@ -175,6 +178,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...localSecretInvariants,
   ...revokedLoginInvariants,
   ...restartInvariants,
+  ...successorInvariants,
 ];
 
 /** All mutation tests, with their rule names prefixed by `engine: ` or `data/ID: `. */

@@ -56,14 +56,22 @@ export async function readLaunchSettings(
   return readTemplate(ec2, LaunchTemplateId ?? '', Version);
 }
 
-async function readTemplate(ec2: EC2Client, template: string, version: string): Promise<LaunchSettings> {
-  const which = { LaunchTemplateId: template, Versions: [version], ResolveAlias: true };
+async function readTemplate(
+  ec2: EC2Client,
+  template: string,
+  version: string,
+  more: { readonly ResolveAlias?: true } = {},
+): Promise<LaunchSettings> {
+  const which = { LaunchTemplateId: template, Versions: [version], ...more };
   const { LaunchTemplateVersions: [found] = [] } = await ec2.send(
     new DescribeLaunchTemplateVersionsCommand(which),
   );
   if (found?.LaunchTemplateData === undefined)
     throw new Error(`${nameLaunchSource({ template, version })} does not exist`);
   const { ImageId = '', InstanceMarketOptions, BlockDeviceMappings = [] } = found.LaunchTemplateData;
+  // Resolving a parameter needs a permission of its own, so it is requested only for a template that names one.
+  if (ImageId.startsWith('resolve:ssm:') && more.ResolveAlias === undefined)
+    return readTemplate(ec2, template, String(found.VersionNumber), { ResolveAlias: true });
   return {
     source: { template, version: String(found.VersionNumber) },
     image: ImageId,

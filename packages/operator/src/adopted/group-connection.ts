@@ -1,4 +1,4 @@
-import { type GroupSurvey, type RootSshPool, ScalingGroupClient } from '@moult/aws/internal';
+import type { GroupSurvey, ScalingGroupClient } from '@moult/aws/internal';
 import { done } from '@moult/rolling-upgrade';
 import {
   type Call,
@@ -17,17 +17,18 @@ import { type AdoptedCluster, rewriteAdopted } from './cluster/record.js';
 import type { Roster } from './cluster/roster.js';
 import { describeRefresh } from './group-blockers.js';
 import { suspendGroups } from './suspended-groups.js';
-import { GroupMembers } from './group/group-members.js';
-import { identifyMember } from './group/inspect-instance.js';
+import { GroupMembers, type Identify } from './group/group-members.js';
+import type { SurveyedMachine } from './survey/machines.js';
 
 /** The parts of a {@link GroupConnection}. */
 export interface GroupParts {
   readonly account: Account;
-  readonly name: string;
+  readonly client: Pick<ScalingGroupClient, 'change' | 'survey' | typeof Symbol.dispose>;
   readonly roster: Roster;
   readonly replacement: MemberReplacement;
   readonly connection: ClusterConnection;
-  readonly sessions: RootSshPool;
+  readonly identify: Identify;
+  readonly inspect: (instance: string) => Promise<SurveyedMachine>;
   /** Stops units, also one whose stop command leaves the cluster. */
   readonly units: Pick<Restarts, 'control'>;
 }
@@ -36,23 +37,14 @@ export interface GroupParts {
 export class GroupConnection implements Disposable, ScalingGroup {
   readonly replacement: MemberReplacement;
   readonly #parts: GroupParts;
-  readonly #client: ScalingGroupClient;
   readonly #members: GroupMembers;
   #stored: AdoptedCluster;
 
   constructor(parts: GroupParts) {
-    const { account, name, roster, sessions, connection } = parts;
+    const { roster, identify } = parts;
     this.#parts = parts;
     this.replacement = parts.replacement;
-    this.#client = new ScalingGroupClient({
-      name,
-      client: account.cloud.client,
-      ec2Reads: account.clients.ec2Reads,
-      now: connection.now,
-    });
-    this.#members = new GroupMembers(roster, (id) =>
-      identifyMember({ account, sessions, cluster: roster.cluster }, id),
-    );
+    this.#members = new GroupMembers(roster, identify);
     this.#stored = roster.cluster;
   }
 
@@ -69,9 +61,14 @@ export class GroupConnection implements Disposable, ScalingGroup {
     return { ...survey, group: this.#members.update(survey.group, []) };
   }
 
+  /** Inspects the machine of every node. */
+  inspectNodes(): Promise<readonly SurveyedMachine[]> {
+    return Promise.all(this.cluster.nodes.map(({ instance }) => this.#parts.inspect(instance)));
+  }
+
   /** Observes the group without its members. */
   async survey(): Promise<GroupSurvey> {
-    const survey = await this.#client.survey();
+    const survey = await this.#parts.client.survey();
     const { group, refresh } = survey;
     const blockers = [...group.blockers, ...describeRefresh(group.name, refresh, this.#parts.account.region)];
     return { ...survey, group: { ...group, blockers } };
@@ -102,11 +99,11 @@ export class GroupConnection implements Disposable, ScalingGroup {
     // The last observation may have been too old to show that another process runs.
     if (effect.kind === 'resume-process')
       await this.suspend(groupProcesses.filter((one) => one !== effect.process));
-    return this.#client.change(effect, call);
+    return this.#parts.client.change(effect, call);
   }
 
   [Symbol.dispose](): void {
-    this.#client[Symbol.dispose]();
+    this.#parts.client[Symbol.dispose]();
   }
 
   async #removePeer({ address, instance }: EffectOf<'remove-peer'>, call: Call): Promise<void> {

@@ -19,7 +19,6 @@ import { rollbackCautions } from './rollback-limits.js';
 import { readNote } from './suspension-note.js';
 import type { GroupConnection } from './group-connection.js';
 import { type GroupRequest, resolveRequest } from './group/group-request.js';
-import { inspectInstance } from './group/inspect-instance.js';
 import { listLayoutBlockers } from './group/layout-blockers.js';
 
 const cautions = [
@@ -109,15 +108,15 @@ export function requireGroup({ cluster, opened }: AdoptedSession): GroupConnecti
 /** The blockers in the service, on the machines, and among the processes that the group's owner has suspended. */
 async function findBlockers(
   { account, opened }: AdoptedSession,
-  { cluster, replacement }: GroupConnection,
+  connection: GroupConnection,
   { group, launch }: GroupSurvey,
 ): Promise<readonly string[]> {
-  const site = { account, cluster, sessions: opened.sessions };
+  const { cluster, replacement } = connection;
   const [ofService, services, noted, machines] = await Promise.all([
     replacement.findBlockers(opened.connection),
     loadAdoptableServices(account.services),
     readNote(account, cluster),
-    Promise.all(cluster.nodes.map(({ instance }) => inspectInstance(site, instance))),
+    connection.inspectNodes(),
   ]);
   const held = noted.flatMap(({ processes }) => processes);
   return [

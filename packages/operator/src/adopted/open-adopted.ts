@@ -7,6 +7,7 @@ import {
   Ec2Roots,
   type RootSshPool,
   S3ArchiveDigests,
+  ScalingGroupClient,
   siteOf,
   SshRestarts,
 } from '@moult/aws/internal';
@@ -34,6 +35,7 @@ import { type AdoptedCluster, adoptedPlace, findOnlyGroup } from './cluster/reco
 import { Roster } from './cluster/roster.js';
 import { type AdoptableService, loadRecordedService } from './cluster/services.js';
 import { GroupConnection, type GroupParts } from './group-connection.js';
+import { identifyMember, inspectInstance } from './group/inspect-instance.js';
 import { openMemberRoutes } from './member-routes.js';
 import { readScript } from './restart-script.js';
 import { toRestartNode } from './survey/restart-hazards.js';
@@ -99,7 +101,7 @@ export async function openAdopted(account: Account, cluster: AdoptedCluster): Pr
   const observer = new AdoptedObserver({ ...inside, ec2Reads, extraMs: deadlines.extraMs });
   const roots = new Ec2Roots({ ...parts, site }, { keepSnapshotsMs });
   const restarts = createRestarts(account, roster, service, { ...parts, sshPool });
-  const group = openGroup(service, { account, roster, connection, sessions: sshPool }, { ...parts, sshPool });
+  const group = openGroup(service, { account, roster, connection }, { ...parts, sshPool });
   const members = roster.follow(() => memberObserver(service, connection));
   // Certificate expiry is checked only once, however often a plan observes the members, and never during a run.
   const certificates = memoize(() => readShownCertificates(adoption, site.nodes, reach, connection));
@@ -168,7 +170,7 @@ function createRestarts(
 
 function openGroup(
   service: AdoptableService,
-  parts: Pick<GroupParts, 'account' | 'connection' | 'roster' | 'sessions'>,
+  parts: Pick<GroupParts, 'account' | 'connection' | 'roster'>,
   restartParts: RestartParts,
 ): GroupConnection | undefined {
   const { adoption } = service;
@@ -177,8 +179,17 @@ function openGroup(
   if (replacement === undefined || name === undefined) return undefined;
   // A member that is removed may leave the cluster when its unit stops.
   const leaving = { ...service, adoption: { ...adoption, leaveCommand: [] } };
-  const units = createRestarts(parts.account, parts.roster, leaving, restartParts);
-  return new GroupConnection({ ...parts, name, replacement, units });
+  const { account, roster } = parts;
+  const { ec2Reads, now, sshPool: sessions } = restartParts;
+  const site = { account, sessions, cluster: roster.cluster };
+  return new GroupConnection({
+    ...parts,
+    replacement,
+    client: new ScalingGroupClient({ name, client: account.cloud.client, ec2Reads, now }),
+    identify: (instance) => identifyMember(site, instance),
+    inspect: (instance) => inspectInstance(site, instance),
+    units: createRestarts(account, roster, leaving, restartParts),
+  });
 }
 
 /**

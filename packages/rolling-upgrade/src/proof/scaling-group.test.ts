@@ -67,7 +67,7 @@ test(
 type Change = (world: World) => unknown;
 
 const refusals: Record<string, Change> = {
-  'would launch version 3 of lt-kv, not version 2': ({ group }) => (group.version = 3),
+  'would launch version 3 of the launch template lt-kv, not version 2': ({ group }) => (group.version = 3),
   'an instance refresh is running': ({ group }) => (group.blockers = ['an instance refresh is running']),
   'the desired capacity of kv is 2': ({ group }) => {
     group.desired = 2;
@@ -100,8 +100,11 @@ test('a setting that endangers only a member that returns does not block the str
 
 const changes: Record<string, [StepName, Change]> = {
   'would now launch version 3': ['hand-over', ({ group }) => (group.version = 3)],
-  'would now launch version 2 of lt-kv with ami-3': ['hand-over', ({ group }) => (group.image = 'ami-3')],
-  'was launched from version 2 of lt-kv with ami-3': [
+  'would now launch version 2 of the launch template lt-kv with ami-3': [
+    'hand-over',
+    ({ group }) => (group.image = 'ami-3'),
+  ],
+  'was launched from version 2 of the launch template lt-kv with ami-3': [
     'enter-standby',
     ({ group }) => {
       group.image = 'ami-3';

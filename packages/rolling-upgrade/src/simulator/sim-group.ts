@@ -18,6 +18,7 @@ export class SimGroup {
   max = 0;
   desired = 0;
   blockers: readonly string[] = [];
+  hasCapacity = true;
   /** The only zone with capacity, if the others have none. */
   zoneWithCapacity: string | undefined;
   /** How long an instance waits at a lifecycle hook (ms). The launch hook of one that leaves standby is never completed by itself. */
@@ -152,7 +153,7 @@ export class SimGroup {
       this.#world.sampler.blame('the group has chosen an instance to terminate');
       this.terminate([...this.instances.keys()][0] ?? '');
     }
-    if (surplus < 0 && !this.suspended.has('Launch')) this.#launch();
+    if (surplus < 0 && this.hasCapacity && !this.suspended.has('Launch')) this.#launch();
     this.#publish();
   }
 
@@ -188,5 +189,5 @@ export class SimGroup {
 
 /** The name of a version of the simulated launch template. */
 export function nameSource(version: number): string {
-  return `version ${String(version)} of lt-kv`;
+  return `version ${String(version)} of the launch template lt-kv`;
 }

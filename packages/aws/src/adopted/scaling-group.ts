@@ -16,6 +16,7 @@ import { done } from '@moult/rolling-upgrade';
 import {
   type Call,
   countSurplus,
+  type EffectOf,
   type GroupEffect,
   type ObservedScalingGroup,
   type Outcome,
@@ -142,18 +143,21 @@ export class ScalingGroupClient implements Disposable {
           ),
         );
       case 'complete-hooks':
-        return this.#completeLaunchHooks(effect.instance, call);
+        return this.#completeLaunchHooks(effect, call);
     }
   }
 
   /** AWS rejects the completion of a hook that is no longer waiting, so one accepted completion is a success. */
-  async #completeLaunchHooks(InstanceId: string, call: Call): Promise<void> {
+  async #completeLaunchHooks(
+    { instance: InstanceId, result }: EffectOf<'complete-hooks'>,
+    call: Call,
+  ): Promise<void> {
     const group = { AutoScalingGroupName: this.#parts.name };
     const { LifecycleHooks = [] } = await this.#scaling.send(new DescribeLifecycleHooksCommand(group));
     const completions = LifecycleHooks.filter(
       ({ LifecycleTransition }) => LifecycleTransition === 'autoscaling:EC2_INSTANCE_LAUNCHING',
     ).map(({ LifecycleHookName }) => {
-      const action = { ...group, InstanceId, LifecycleHookName, LifecycleActionResult: 'CONTINUE' };
+      const action = { ...group, InstanceId, LifecycleHookName, LifecycleActionResult: result };
       return this.#scaling.send(fenced(new CompleteLifecycleActionCommand(action), call, this.#parts.now));
     });
     const results = await Promise.allSettled(completions);
@@ -178,7 +182,15 @@ export class ScalingGroupClient implements Disposable {
       const { image, privateAddress: address } = machines.find((one) => one.id === id) ?? {};
       const machine = image !== undefined && address !== undefined && { machine: { image, address } };
       const member = { because: 'it has not been inspected yet' };
-      return { id, zone, lifecycle, source: nameInstanceSource(instance), member, ...machine };
+      return {
+        id,
+        zone,
+        lifecycle,
+        source: nameInstanceSource(instance),
+        member,
+        ...machine,
+        ...(instance.HealthStatus?.toLowerCase() === 'unhealthy' && { isUnhealthy: true }),
+      };
     });
   }
 
@@ -189,6 +201,6 @@ export class ScalingGroupClient implements Disposable {
       MaxRecords: 1,
     });
     const { Activities: [last] = [] } = await this.#scaling.send(newest).catch(() => ({ Activities: [] }));
-    return last?.StatusCode === 'Failed' ? last.StatusMessage : undefined;
+    return last?.StatusCode === 'Failed' || last?.StatusCode === 'Cancelled' ? last.StatusMessage : undefined;
   }
 }

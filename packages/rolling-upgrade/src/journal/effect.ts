@@ -12,8 +12,8 @@ export type RootSource =
 export type GroupEffect =
   | { readonly kind: 'enter-standby'; readonly instance: string }
   | { readonly kind: 'exit-standby'; readonly instance: string }
-  /** Lets an instance pass the launch hooks at which it waits. */
-  | { readonly kind: 'complete-hooks'; readonly instance: string }
+  /** Ends the launch hooks at which an instance waits. With `ABANDON`, its group terminates it. */
+  | { readonly kind: 'complete-hooks'; readonly instance: string; readonly result: 'ABANDON' | 'CONTINUE' }
   | { readonly kind: 'terminate-in-group'; readonly instance: string }
   /** Suspends every other process, and then resumes this one. */
   | { readonly kind: 'resume-process'; readonly process: 'Launch' | 'Terminate' }
@@ -203,8 +203,13 @@ export const effectSchema: z.ZodType<Effect> = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('reboot'), instance: id, boot: id }),
   z.strictObject({ kind: z.literal('terminate'), instance: id }),
   z.strictObject({
-    kind: z.literal(['enter-standby', 'exit-standby', 'complete-hooks', 'terminate-in-group']),
+    kind: z.literal(['enter-standby', 'exit-standby', 'terminate-in-group']),
     instance: id,
+  }),
+  z.strictObject({
+    kind: z.literal('complete-hooks'),
+    instance: id,
+    result: z.enum(['ABANDON', 'CONTINUE']),
   }),
   z.strictObject({ kind: z.literal('resume-process'), process: z.enum(['Launch', 'Terminate']) }),
   z.strictObject({ kind: z.literal('resize-group'), min: z.int(), desired: z.int() }),

@@ -56,6 +56,8 @@ export interface GroupInstance {
   readonly zone: string;
   /** The state that AWS reports, such as `Pending:Wait`, `InService`, `Standby` or `Terminating`. */
   readonly lifecycle: string;
+  /** Present if the group has marked it as unhealthy. */
+  readonly isUnhealthy?: true;
   /** The launch template version or launch configuration from which it was launched. */
   readonly source: string;
   /** Omitted until EC2 lists the instance. */

@@ -168,3 +168,26 @@ test('a check that objects during the bake time stops the run while the old memb
   expect(await scenario.abort()).toEqual(aborted);
   expect(scenario.listProblemsAfterAbort()).toEqual([]);
 });
+
+test('an abort does not wait for the launch hook of a successor that never completes it', async () => {
+  const { cluster } = await haltAtBrokenTemplate(templates['never starts its server'], 3_600_000);
+  cluster.world.group.hookMs = 0;
+  expect(await cluster.abort()).toEqual(aborted);
+  expect(cluster.listProblemsAfterAbort()).toEqual([]);
+});
+
+const dangers = {
+  'is marked as unhealthy': ({ group }: World) =>
+    Object.assign(group.instances.get('i-001') ?? {}, { isUnhealthy: true }),
+  'is stopped': ({ cloud }: World) => cloud.stop({ kind: 'stop-instance', instance: 'i-001' }),
+};
+
+test.each(Object.entries(dangers))('an old instance stays in standby while it %s', async (cause, arrange) => {
+  const { cluster } = await haltAtBrokenTemplate(templates['never starts its server']);
+  arrange(cluster.world);
+  expect(JSON.stringify(requireHalt(await cluster.abort()).evidence)).toContain(`i-001 ${cause}`);
+  expect([cluster.world.group.desired, cluster.world.group.instances.get('i-001')?.lifecycle]).toEqual([
+    3,
+    'Standby',
+  ]);
+});

@@ -85,7 +85,8 @@ export class SimGroup {
       case 'exit-standby':
         return this.#exitStandby(effect.instance);
       case 'complete-hooks':
-        this.#move(effect.instance, ['Pending:Wait', 'Pending:Proceed', 'InService']);
+        if (effect.result === 'ABANDON') this.terminate(effect.instance);
+        else this.#move(effect.instance, ['Pending:Wait', 'Pending:Proceed', 'InService']);
         return done();
       case 'terminate-in-group':
         return this.#terminate(effect.instance);
@@ -103,6 +104,8 @@ export class SimGroup {
 
   #terminate(id: string): Outcome {
     if (this.suspended.has('Terminate')) return { kind: 'again', because: 'Terminate is suspended' };
+    if (this.instances.get(id)?.lifecycle.startsWith('Pending') === true)
+      return { kind: 'again', because: 'ScalingActivityInProgress' };
     this.terminate(id);
     return done();
   }

@@ -142,4 +142,11 @@ export const scalingGroupRules: readonly Mutation[] = [
     put: '&& false &&',
     test: [abort, 'a check that objects'],
   },
+  {
+    rule: 'an old instance that its group would terminate stays in standby',
+    file: withdrawal,
+    find: 'groupSuspended, survivesReturn]',
+    put: 'groupSuspended]',
+    test: [abort, 'stays in standby'],
+  },
 ];

@@ -1,5 +1,5 @@
 import {
-  HeadObjectCommand,
+  GetObjectCommand,
   PutObjectCommand,
   type PutObjectCommandInput,
   type S3Client,
@@ -187,7 +187,9 @@ export async function writeAdopted(s3: S3Client, bucket: string, cluster: Adopte
 /** Overwrites the record of a cluster whose members were replaced. Rejects if the cluster has been released. */
 export async function rewriteAdopted(s3: S3Client, bucket: string, cluster: AdoptedCluster): Promise<void> {
   const write = describeWrite(bucket, cluster);
-  const { ETag } = await s3.send(new HeadObjectCommand({ Bucket: bucket, Key: write.Key }));
+  const { ETag, Body } = await s3.send(new GetObjectCommand({ Bucket: bucket, Key: write.Key }));
+  // An unread body would keep its connection busy.
+  await Body?.transformToString();
   await s3.send(new PutObjectCommand({ ...write, IfMatch: ETag }));
 }
 

@@ -1,5 +1,5 @@
-import type { Verdict } from '../../journal/verdict.js';
-import { holds, no, notYet } from '../../journal/verdict.js';
+import { holds, no, notApplicable, notYet, type Verdict } from '../../journal/verdict.js';
+import { byId } from '../../model/index-of.js';
 import { countSurplus, type ObservedScalingGroup } from '../../model/scaling-group.js';
 import { findInstance, listNewInstances, listProcessesToSuspend, readGroup } from '../group-site.js';
 import type { NodeSite } from '../site.js';
@@ -43,7 +43,10 @@ export function judgeSource(
   const planned = plan.scalingGroup?.source ?? '';
   return source === planned && image === plan.image.id
     ? holds('successor-fits', '')
-    : no('successor-fits', `${subject} ${source} with ${image}, but the plan has ${planned} with ${plan.image.id}`);
+    : no(
+        'successor-fits',
+        `${subject} ${source} with ${image}, but the plan has ${planned} with ${plan.image.id}`,
+      );
 }
 
 /** Gate: the group lacks the node's instance at most, and has no instance that the run does not know. So it launches exactly one. */
@@ -74,6 +77,22 @@ export function inStandby(here: NodeSite): Verdict {
   return lifecycle === 'Standby'
     ? holds('in-standby', `${id} is in standby, and its member still votes`)
     : notYet('in-standby', `${id} is ${lifecycle}`, { lifecycle });
+}
+
+/** Gate: the old instance may leave standby. Safety rule: its group would then terminate it if it is stopped, or marked as unhealthy. */
+export function survivesReturn(here: NodeSite): Verdict {
+  const old = findInstance(here, here.move.from);
+  if (old?.lifecycle !== 'Standby') return notApplicable('in-service');
+  const danger = 'and its group would terminate it once it leaves standby';
+  if (old.isUnhealthy === true)
+    return no(
+      'in-service',
+      `${old.id} is marked as unhealthy, ${danger}: correct that with set-instance-health`,
+    );
+  const state = byId(here.observation.cloud.instances).get(old.id)?.state ?? 'not listed';
+  return state === 'running'
+    ? notApplicable('in-service')
+    : notYet('in-service', `${old.id} is ${state}, ${danger}`);
 }
 
 /** The verdict on an instance that must leave its group. */

@@ -154,7 +154,11 @@ export function resumeProcess(here: NodeSite, process: 'Launch' | 'Terminate'): 
 export function terminateInGroup(here: NodeSite, id: string | null): Effect | null {
   const instance = findInstance(here, id);
   if (instance === undefined) return null;
-  const termination: Effect = { kind: 'terminate-in-group', instance: instance.id };
+  // A group terminates no instance that is still launching, and a broken one may never complete its launch hook.
+  const termination: Effect =
+    instance.lifecycle === 'Pending:Wait'
+      ? { kind: 'complete-hooks', instance: instance.id, result: 'ABANDON' }
+      : { kind: 'terminate-in-group', instance: instance.id };
   return resumeProcess(here, 'Terminate') ?? (isLeaving(instance) ? null : termination);
 }
 

@@ -5,7 +5,13 @@ import { holds, no, notApplicable, notYet, reopen, type Verdict } from '../../jo
 import { quorumOf } from '../../model/quorum.js';
 import { type GroupInstance, isLeaving } from '../../model/scaling-group.js';
 import type { StepName } from '../../model/step-name.js';
-import { groupSuspended, hasNoSurplus, judgeTermination, rejectCapacity } from '../gates/scaling-group.js';
+import {
+  groupSuspended,
+  hasNoSurplus,
+  judgeTermination,
+  rejectCapacity,
+  survivesReturn,
+} from '../gates/scaling-group.js';
 import { listHealthyAnswers, noUnknownPeer } from '../gates/successor.js';
 import { findInstance, listNewInstances, readGroup } from '../group-site.js';
 import type { NodeSite, Step } from '../site.js';
@@ -59,7 +65,7 @@ const removePeer: Step<NodeSite> = {
 const exitStandby: Step<NodeSite> = {
   ...steering,
   name: 'exit-standby',
-  before: [noFurtherSuccessor, capacityNotRaised, groupSuspended],
+  before: [noFurtherSuccessor, capacityNotRaised, groupSuspended, survivesReturn],
   act: chooseReturnCall,
   after: [noFurtherSuccessor, oldInstanceBack],
 };
@@ -162,9 +168,9 @@ function chooseReturnCall(here: NodeSite): Effect | null {
   const old = findInstance(here, here.move.from);
   if (old === undefined || isLeaving(old) || old.lifecycle === 'InService')
     return hasLoweredSizes(here) ? { kind: 'resize-group', min, desired } : null;
-  // The instance has passed these hooks at its launch. It does not boot again, so nothing might complete them, and the group may then
-  // terminate it.
-  if (old.lifecycle === 'Pending:Wait') return { kind: 'complete-hooks', instance: old.id };
+  // AWS documents that an instance skips the launch hooks here. If it does wait, no boot completes them, and the group may terminate it.
+  if (old.lifecycle === 'Pending:Wait')
+    return { kind: 'complete-hooks', instance: old.id, result: 'CONTINUE' };
   if (old.lifecycle !== 'Standby') return null;
   if (readGroup(here).desired === desired)
     return { kind: 'resize-group', min: Math.min(min, desired - 1), desired: desired - 1 };

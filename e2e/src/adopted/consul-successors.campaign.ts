@@ -100,7 +100,7 @@ test('a template that still has the old Consul halts the run, and an abort keeps
   );
   // Autopilot promotes the successor although Moult has rejected it.
   await vi.waitUntil(() => sampler.takeCounts().includes(4), { timeout: 60_000, interval: 1_000 });
-  expect((await moult('cluster abort kv --reason broken', 3)).said).toContain('still launches version 2');
+  expect((await moult('cluster abort kv --because broken', 3)).said).toContain('still launches version 2');
   expect(await describeGroup()).toEqual(original);
   expect(sampler.takeCounts()).toEqual([4, 3]);
 }, 600_000);
@@ -111,7 +111,7 @@ test('a template whose server never starts is aborted too', async () => {
   await moult('cluster upgrade kv --template-version 3 --service-version 1.8.7', 3, (line) => {
     say(line);
     if (line.includes('no server of consul runs there'))
-      abort ??= owner.moult(['cluster', 'abort', 'kv', '--reason', 'broken'], say, settings);
+      abort ??= owner.moult(['cluster', 'abort', 'kv', '--because', 'broken'], say, settings);
   });
   await abort;
   expect(await describeGroup()).toEqual(original);

@@ -136,6 +136,8 @@ test('the upgrade from 1.7 to 1.8 survives kills at each call, and a terraform a
   expect(await applied).toContain('1 changed');
   expect(said).toMatch(/enter-standby +✓[^]*HealthCheck.* suspended until the run ends/);
   await expectReplaced(original);
+  // The fixture's output lists the instances, which are new.
+  await owner.terraform('apply', '-refresh-only', '-input=false', '-auto-approve');
   expect(await owner.drift()).toBe('nothing');
   expect((await moult(upgrade)).said).toContain('nothing to do');
   expect((await moult('cluster rollback kv --yes', 4)).said).toContain('revert the launch template');

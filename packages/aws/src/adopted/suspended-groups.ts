@@ -6,6 +6,7 @@ import {
   ResumeProcessesCommand,
   SuspendProcessesCommand,
 } from '@aws-sdk/client-auto-scaling';
+import { countSurplus } from '@moult/rolling-upgrade/internal';
 import { withAllPages } from '../calls/all-pages.js';
 import { type ClientOptions, clientSettings } from '../calls/clients.js';
 import { ReadRetry } from '../calls/read-retry.js';
@@ -39,6 +40,8 @@ export interface ScalingGroupState {
     readonly lifecycle: string;
     readonly healthy: boolean;
   }[];
+  /** How many instances it has beyond its desired capacity, which it would terminate by its own choice. */
+  readonly surplus: number;
   /** Whether the group also uses the health checks of a load balancer or of VPC Lattice. */
   readonly checksTargets: boolean;
   readonly graceSeconds: number;
@@ -113,15 +116,24 @@ export function processesToSuspend(
 }
 
 function stateOf(group: AutoScalingGroup): ScalingGroupState {
-  const { SuspendedProcesses = [], Instances = [], HealthCheckType = '' } = group;
+  const {
+    SuspendedProcesses = [],
+    Instances = [],
+    HealthCheckType = '',
+    DesiredCapacity: desired = Infinity,
+  } = group;
+  const instances = Instances.map(({ InstanceId = '', LifecycleState = '', HealthStatus = '' }) => ({
+    id: InstanceId,
+    lifecycle: LifecycleState,
+    healthy: HealthStatus.toLowerCase() === 'healthy',
+  }));
+  // An instance with a weight counts as several units, of which the group may keep a few too many.
+  const isWeighted = Instances.some(({ WeightedCapacity }) => WeightedCapacity !== undefined);
   return {
     name: group.AutoScalingGroupName ?? '',
     suspended: SuspendedProcesses.flatMap(({ ProcessName }) => ProcessName ?? []),
-    instances: Instances.map(({ InstanceId = '', LifecycleState = '', HealthStatus = '' }) => ({
-      id: InstanceId,
-      lifecycle: LifecycleState,
-      healthy: HealthStatus.toLowerCase() === 'healthy',
-    })),
+    instances,
+    surplus: isWeighted ? 0 : Math.max(0, countSurplus({ instances, desired })),
     checksTargets: /ELB|VPC_LATTICE/.test(HealthCheckType),
     graceSeconds: group.HealthCheckGracePeriod ?? 0,
   };

@@ -25,7 +25,7 @@ test('an upgrade records the successors, and resumes every process that its owne
   expect(await listInstances(cluster)).toEqual(['i-004', 'i-005', 'i-006']);
   expect(cluster.account.lines).toContain('done: nothing is left to do.');
   const record = await cluster.readRecord();
-  expect(() => requireUpgradable(cluster.account, record)).toThrow('has replaced members since the adoption');
+  expect(() => requireUpgradable(cluster.account, record)).toThrow('has launched it since the adoption');
   await expect(rollBackCluster(await cluster.open({}))).rejects.toThrow('revert the launch template');
 });
 
@@ -107,14 +107,28 @@ test('an abort keeps the old members, says that the template is still in use, an
   });
   await expect(controlRun(await cluster.open({}), { kind: 'abort', because: 'broken' })).rejects.toThrow();
   expect(await listInstances(cluster)).toEqual(['i-001', 'i-002', 'i-003']);
+  expect((await cluster.readRecord()).blockers).toBeUndefined();
   expect(cluster.world.group.suspended.size).toBe(0);
   expect(cluster.account.lines.join('\n')).toContain('kv still launches version 2');
 });
 
 test('a group is not resumed while an instance refresh waits for it', async () => {
   const cluster = await haltAtWrongVersion();
-  cluster.refresh = 'running';
-  await expect(controlRun(await cluster.open({}), { kind: 'abort', because: 'broken' })).rejects.toThrow();
+  cluster.api.refresh = 'InProgress';
+  await expect(controlRun(await cluster.open({}), { kind: 'abort', because: 'broken' })).rejects.toThrow(
+    'cancel-instance-refresh',
+  );
   expect(cluster.world.group.suspended.size).toBe(8);
-  expect(cluster.account.lines.join('\n')).toContain('cancel-instance-refresh');
+});
+
+test('an abort that is given up prints the commands that restore the group', async () => {
+  const cluster = await haltAtWrongVersion();
+  cluster.world.group.desired = 4;
+  cluster.world.time.pass(5_000);
+  for (const because of ['first', 'second', 'third'])
+    await expect(controlRun(await cluster.open({}), { kind: 'abort', because })).rejects.toThrow();
+  expect(cluster.world.group.suspended.size).toBe(8);
+  expect(cluster.account.lines.join('\n')).toMatch(
+    /i-001 \(Standby\)[^]*--min-size 3 --desired-capacity 3[^]*resume-processes/,
+  );
 });

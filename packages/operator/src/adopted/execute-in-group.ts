@@ -1,23 +1,20 @@
 import type { ServiceDriver } from '@moult/rolling-upgrade';
-import {
-  countSurplus,
-  errorMessage,
-  groupProcesses,
-  isLeaving,
-  type Plan,
-  type RunEnd,
-} from '@moult/rolling-upgrade/internal';
+import { errorMessage, groupProcesses, type Plan, type RunEnd } from '@moult/rolling-upgrade/internal';
+import { formatAwsCommand } from '../messages/aws-command.js';
+import { shellWord } from '../messages/shell-word.js';
 import { rulesForRun } from '../rollout/execute-run.js';
 import type { Deployment } from '../rollout/managed-cluster.js';
 import { mayLose } from '../rollout/state-at-risk.js';
 import type { AdoptedSession } from './adopted-session.js';
-import { withGroupsSuspended } from './suspended-groups.js';
+import type { Account } from './cluster/account.js';
+import { formatResumption, withGroupsSuspended } from './suspended-groups.js';
 import { attempt, type GroupConnection } from './group-connection.js';
 import { requireGroup } from './group-target.js';
+import { readNote } from './suspension-note.js';
 
 type Work = Parameters<Deployment['execute']>[2];
 
-/** Executes a run of the strategy `group`. The group's processes are resumed only if it ends with a whole group. */
+/** Executes a run of the strategy `group`. The group's processes are resumed only if it ends with one instance for each node. */
 export function executeInGroup(
   session: AdoptedSession,
   run: string,
@@ -48,29 +45,36 @@ export function executeInGroup(
             .catch((error: unknown) => account.say(`warning: ${errorMessage(error)}`));
       }
     },
-    isOver: async (end) => end.kind === 'finished' && end.left.length === 0 && isWhole(session, group, end),
+    isOver: async (end) => {
+      if (end.kind !== 'finished') return false;
+      if (end.outcome === 'aborted') await warnAfterAbort(account, group, plan, end.left);
+      return end.left.length === 0;
+    },
   });
 }
 
-/** Safety rule: a resumed group corrects its size and continues a refresh at once, without regard for the quorum. */
-async function isWhole(
-  { account: { say } }: AdoptedSession,
+/** Says what the group would do after an abort, and what its owner must correct if the abort was given up with nodes `left`. */
+async function warnAfterAbort(
+  account: Account,
   connection: GroupConnection,
-  { outcome }: RunEnd & { readonly kind: 'finished' },
-): Promise<boolean> {
-  const { group, refresh } = await connection.survey();
-  const unsettled = group.instances.filter((one) => one.lifecycle !== 'InService' && !isLeaving(one));
-  const problems = [
-    ...(refresh === 'none' ? [] : group.blockers),
-    ...(countSurplus(group) > 0 ? [`${group.name} has more instances than its desired capacity`] : []),
-    ...unsettled.map(({ id, lifecycle }) => `${id} is ${lifecycle}`),
+  plan: Plan,
+  left: readonly string[],
+): Promise<void> {
+  const { say, region } = account;
+  const { name, source, instances } = (await connection.survey()).group;
+  say(
+    `warning: ${name} still launches ${source}, for example when an instance fails: revert that if it is broken`,
+  );
+  if (left.length === 0) return;
+  const { min = 0, desired = 0 } = plan.scalingGroup ?? {};
+  const sizes = `autoscaling update-auto-scaling-group --auto-scaling-group-name ${shellWord(name)} --min-size ${String(min)} --desired-capacity ${String(desired)}`;
+  const lines = [
+    `The abort has left ${name} with ${instances.map(({ id, lifecycle }) => `${id} (${lifecycle})`).join(', ')}.`,
+    `Keep ${String(desired)} members in service, and remove any other peer before its instance. Then restore the group:`,
+    `    ${formatAwsCommand(region, sizes)}`,
+    ...(await readNote(account, connection.cluster)).map((held) => `    ${formatResumption(held, region)}`),
   ];
-  for (const problem of problems) say(`warning: ${problem}`);
-  if (outcome === 'aborted')
-    say(
-      `warning: ${group.name} still launches ${group.source}, for example when an instance fails: revert that if it is broken`,
-    );
-  return problems.length === 0;
+  for (const line of lines) say(line);
 }
 
 function withStepDown(driver: ServiceDriver, { opened }: AdoptedSession): ServiceDriver {

@@ -5,7 +5,7 @@ import {
   readCredentialsExpiry,
 } from '@moult/aws/internal';
 import { describeRefusal, releaseSchema, type ServiceRules } from '@moult/rolling-upgrade';
-import type { Image } from '@moult/rolling-upgrade/internal';
+import { deadlinesOf, defaultSettings, type Image } from '@moult/rolling-upgrade/internal';
 import { CommandFailed } from '@moult/service';
 import { requireEnoughConnections } from '../account/connection-limit.js';
 import type { Deployment, Target } from '../rollout/managed-cluster.js';
@@ -31,7 +31,7 @@ export interface GroupTarget {
   readonly request: GroupRequest;
   /** Default: the version that the members run now. */
   readonly serviceVersion?: string | undefined;
-  readonly settings: object;
+  readonly settings: { readonly deadlinesMs?: unknown };
 }
 
 /** Returns the target of a rollout that replaces each member by a successor from its group. */
@@ -72,7 +72,7 @@ export function createGroupTarget(
         groupSource: nameLaunchSource(resolveRequest(wanted.request, survey.launch.source)),
         serviceVersion,
         strategy: 'group',
-        settings: wanted.settings,
+        settings: allowForHooks(wanted.settings),
       });
       const irreversible = rollbackCautions(seen.service, rules, serviceVersion);
       const observation = {
@@ -129,6 +129,12 @@ async function findBlockers(
           `the process ${process} of ${group.name} is suspended, and not by Moult: resume it first`,
       ),
   ];
+}
+
+/** The termination of an old instance waits for the group's lifecycle hooks, so its default deadline is that of a successor's. */
+function allowForHooks({ deadlinesMs = {}, ...settings }: GroupTarget['settings']): object {
+  const retireMs = deadlinesOf(defaultSettings)['terminate-successor'];
+  return { ...settings, deadlinesMs: { 'retire-old': retireMs, ...(deadlinesMs as object) } };
 }
 
 async function findImage({ clients }: Account, id: string): Promise<Image> {

@@ -216,3 +216,11 @@ test('a group is suspended before data is moved, and stays so if the move fails'
   });
   expect([...group.suspended]).toEqual(all);
 });
+
+test('a group that would terminate an instance of its choice is not resumed', async () => {
+  const { group, account, cluster } = grouped();
+  await suspendGroups(account, cluster);
+  group.desired = 2;
+  await expect(resumeGroups(account, cluster)).rejects.toThrow('more instances than its desired capacity');
+  expect([...group.suspended].toSorted()).toEqual(all);
+});

@@ -11,7 +11,7 @@ import { CommandFailed } from '@moult/service';
 import { shellWord } from '../messages/shell-word.js';
 import type { Account } from './cluster/account.js';
 import type { AdoptedCluster } from './cluster/record.js';
-import { groupsOf, markHealthyCommand } from './group-blockers.js';
+import { describeRefresh, groupsOf, markHealthyCommand } from './group-blockers.js';
 import { formatAwsCommand } from '../messages/aws-command.js';
 import { merged, noteAt, readNote, writeNote } from './suspension-note.js';
 
@@ -144,6 +144,7 @@ export async function resumeGroups(
   }
   const groups = await client.describe(names);
   refuseUnhealthy(groups, cluster, noted, account.region);
+  await refuseUnsettled(client, groups, account.region);
   // Resumes only the groups that still exist, because one may have been deleted since it was suspended.
   await client.letGo(noted.filter(({ name }) => groups.some((group) => group.name === name)));
   await removeObject(account.clients.s3, noteAt(account, cluster));
@@ -177,10 +178,41 @@ function refuseUnhealthy(
       `The Auto Scaling group ${name} stays suspended: it has marked ${marked.map((node) => node.name).join(', ')} as unhealthy, and would terminate them.`,
       'Fix their health checks, mark them as healthy, and run this command again:',
       ...marked.map(({ instance }) => `    ${markHealthyCommand(instance, region)}`),
-      `To have them replaced instead: ${formatAwsCommand(region, `autoscaling resume-processes --auto-scaling-group-name ${shellWord(name)} --scaling-processes ${processes.join(' ')}`)}`,
+      `To have them replaced instead: ${formatResumption({ name, processes }, region)}`,
     ];
   });
   if (lines.length > 0) throw CommandFailed.of('member-unhealthy', 3, lines);
+}
+
+/** Safety rule: a resumed group corrects its size and continues an instance refresh at once, without regard for the quorum. */
+async function refuseUnsettled(
+  client: GroupSuspension,
+  groups: readonly ScalingGroupState[],
+  region: string,
+): Promise<void> {
+  const reasons: string[] = [];
+  for (const { name, surplus } of groups) {
+    if (surplus > 0)
+      reasons.push(
+        `${name} has more instances than its desired capacity, and would terminate any of them: raise its capacity, or remove a member and its instance`,
+      );
+    if ((await client.instanceRefresh(name)) === 'running')
+      reasons.push(...describeRefresh(name, 'running', region));
+  }
+  const lines = reasons.map((reason) => `Auto Scaling stays suspended, because ${reason}`);
+  if (lines.length > 0)
+    throw CommandFailed.of('account-not-ready', 3, [
+      ...lines,
+      'The next upgrade or restart then resumes it.',
+    ]);
+}
+
+/** The AWS CLI command that resumes processes of a group. Pure. */
+export function formatResumption({ name, processes }: SuspendedGroup, region: string): string {
+  return formatAwsCommand(
+    region,
+    `autoscaling resume-processes --auto-scaling-group-name ${shellWord(name)} --scaling-processes ${processes.join(' ')}`,
+  );
 }
 
 /** The status line about suspended Auto Scaling groups; empty if there are none. */

@@ -119,9 +119,7 @@ function describeAbortWait(wait: AbortWait): string {
     case 'creation':
       return `the abort waits until every member has started, because they become healthy only together, and then at most ${spanText(wait.healthyMs)} longer. ${ifHalted}`;
     case 'successor':
-      return wait.keeps === 'old'
-        ? `the abort removes the successor of ${wait.node}, and returns its old instance to service.`
-        : `the abort finishes the replacement of ${wait.node}, because its old member may have left already.`;
+      return `the abort keeps ${wait.node}, and removes its successor. If ${wait.node} has failed or is being removed, it finishes the replacement instead.`;
     case 'nodes': {
       const nodes = wait.nodes.map(({ node, steps }) =>
         steps.length === 0 ? node : `${node} (now at ${steps.join(' and ')})`,

@@ -8,6 +8,7 @@ export class MemoryScalingGroup {
   readonly cloud: CloudAccess;
   healthCheckType = 'EC2';
   graceSeconds = 0;
+  desired = 3;
   /** The status of the group's latest instance refresh; `denied` makes the API call fail with AccessDenied. */
   refresh = 'Successful';
   isDeleted = false;
@@ -46,6 +47,7 @@ export class MemoryScalingGroup {
     );
     return member({
       AutoScalingGroupName: this.#name,
+      DesiredCapacity: String(this.desired),
       HealthCheckType: this.healthCheckType,
       HealthCheckGracePeriod: String(this.graceSeconds),
       SuspendedProcesses: [...this.suspended].map((ProcessName) => member({ ProcessName })).join(''),

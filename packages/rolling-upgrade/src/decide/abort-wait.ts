@@ -1,7 +1,6 @@
 import { subjectOf } from '../journal/progress.js';
 import { closing, type StepName, stepNames } from '../model/step-name.js';
 import { findOpenConversion } from './data-site.js';
-import { hasBegunRemoval } from './group-site.js';
 import { nodesOut, type Situation, unfinished } from './site.js';
 
 /**
@@ -14,7 +13,7 @@ const formationMs = 60_000;
 export type AbortWait = { readonly because: string } & (
   | { readonly kind: 'cleanup' | 'conversion' }
   /** A node of an Auto Scaling group keeps either its old member or its successor. */
-  | { readonly kind: 'successor'; readonly node: string; readonly keeps: 'old' | 'successor' }
+  | { readonly kind: 'successor'; readonly node: string }
   /** Every member must start. They then get `healthyMs` to become healthy. */
   | { readonly kind: 'creation'; readonly healthyMs: number }
   /** The nodes that are out, each with its unfinished steps. */
@@ -32,10 +31,7 @@ export function findAbortWait(run: Pick<Situation, 'plan' | 'progress'>): AbortW
     return { node, steps: stepNames.filter((step) => (steps[step]?.kind ?? 'passed') !== 'passed') };
   });
   const node = nodes[0]?.node;
-  if (plan.strategy === 'group' && node !== undefined) {
-    const keepsOld = 'withdraw-member' in subjectOf(progress, node).steps || !hasBegunRemoval(run, node);
-    return { because, kind: 'successor', node, keeps: keepsOld ? 'old' : 'successor' };
-  }
+  if (plan.strategy === 'group' && node !== undefined) return { because, kind: 'successor', node };
   if (after !== null || nodes.length === 0) return { because, kind: 'cleanup' };
   if (plan.intent === 'create') return { because, kind: 'creation', healthyMs: formationMs };
   return { because, kind: 'nodes', nodes };

@@ -7,7 +7,7 @@ import { isLeftToRollback } from './abort-root.js';
 import { isCreationAbandoned } from './abort-wait.js';
 import { type Active, bind, clusterEnd, inTurn } from './bound-step.js';
 import { halfConverted, nodeWithoutMachine } from './data-site.js';
-import { hasBegunRemoval, keepsOldMember } from './group-site.js';
+import { keepsOldMember } from './group-site.js';
 import { isWithdrawn } from './membership.js';
 import { isSafePoint } from './safe-point.js';
 import { hasTriedLaunch, mayLaunchAhead } from './launch-ahead.js';
@@ -136,14 +136,16 @@ const lastAbort = 3;
 function chooseGroupAbortSteps(situation: Situation, halt: Halt | null): readonly Active[] {
   const { plan, progress } = situation;
   const move = plan.moves.find(({ node }) => subjectOf(progress, node).stage === 'out');
-  const isCleaningUp =
-    move?.node === halt?.subject &&
-    (hasBegunRemoval(situation, move?.node ?? '') || withdrawalSteps.some(({ name }) => name === halt?.step));
-  if (move !== undefined && !(isCleaningUp && (progress.aborts ?? 0) >= lastAbort))
-    return whole(situation, move);
+  if (move !== undefined && !isGivenUp(situation, move, halt)) return whole(situation, move);
   const ending = remainingAbortSteps(abortingSteps(plan), halt);
   const isOver = ending.every((step) => hasPassed(progress, closing, step.name));
   return isOver ? [] : [clusterEnd(situation, closing, ending)];
+}
+
+/** A withdrawal is never given up before it has been tried. */
+function isGivenUp(situation: Situation, { node }: Move, halt: Halt | null): boolean {
+  if (halt?.subject !== node || (situation.progress.aborts ?? 0) < lastAbort) return false;
+  return !keepsOldMember(situation, node) || withdrawalSteps.some(({ name }) => name === halt.step);
 }
 
 /** `undo-calls` is not skipped as a whole, because it skips only the call that has failed. */

@@ -1,5 +1,5 @@
 import { hasPassed, isFinished, subjectOf } from '../journal/progress.js';
-import { findSuccessor } from '../journal/successors.js';
+import { findSuccessor, nameLatestMember } from '../journal/successors.js';
 import { isHealthyVoter } from '../model/health.js';
 import { byId } from '../model/index-of.js';
 import {
@@ -37,13 +37,41 @@ export function findInstance(run: Pick<Run, 'observation'>, id: string | null): 
   return byId(readGroup(run).instances).get(id ?? '');
 }
 
+/** The instances that belong to the cluster now, apart from the current node's successor. */
+function listKnownInstances({ plan, progress }: Run): ReadonlySet<string> {
+  const known = new Set(plan.scalingGroup?.instances);
+  for (const { node, from } of plan.moves) {
+    if (!isFinished(subjectOf(progress, node))) continue;
+    known.delete(from ?? '');
+    known.add(findSuccessor(progress, node)?.instance ?? '');
+  }
+  return known;
+}
+
 /** The group's instances that are neither in the plan, nor the successor of a finished node, nor leaving. */
 export function listNewInstances(run: Run): readonly GroupInstance[] {
-  const { plan, progress } = run;
-  const known = new Set(plan.scalingGroup?.instances);
-  for (const { node } of plan.moves)
-    if (isFinished(subjectOf(progress, node))) known.add(findSuccessor(progress, node)?.instance ?? '');
+  const known = listKnownInstances(run).union(new Set(run.plan.scalingGroup?.instances));
   return readGroup(run).instances.filter((one) => !known.has(one.id) && !isLeaving(one));
+}
+
+/** How many instances of other nodes have left the group. It launches as many new ones in their place, which are no successors. */
+export function countDeparted(here: NodeSite): number {
+  return [...listKnownInstances(here)].filter((id) => id !== here.move.from && hasLeft(here, id)).length;
+}
+
+/** Whether an instance is leaving its group, or is no longer listed. */
+export function hasLeft(run: Pick<Run, 'observation'>, id: string | null): boolean {
+  const instance = findInstance(run, id);
+  return instance === undefined || isLeaving(instance);
+}
+
+/** How long a member gets to leave the cluster (ms). The peer of one that hangs is then removed without it. */
+const leavingMs = 60_000;
+
+/** Whether this runner has tried a step's removal of a member for longer than a working one needs. */
+export function hasTriedLong({ progress, subject, observation }: NodeSite, step: StepName): boolean {
+  const startedAt = subjectOf(progress, subject).steps[step]?.at ?? observation.at;
+  return observation.at - Math.max(startedAt, progress.attachedAt) > leavingMs;
 }
 
 /** The context in which the gates that judge a node's member judge its successor instead. */
@@ -53,27 +81,27 @@ export function toSuccessorSite(here: NodeSite): NodeSite {
 }
 
 /** Whether the removal of a node's old member may have been requested. */
-export function hasBegunRemoval({ progress }: Pick<Run, 'progress'>, node: string): boolean {
-  const { steps, attempts } = subjectOf(progress, node);
-  return (steps['remove-member']?.kind ?? 'started') !== 'started' || 'remove-member' in attempts;
+export function hasBegunRemoval(run: Pick<Run, 'progress'>, node: string): boolean {
+  return hasBegun(run, node, 'remove-member');
 }
 
 /**
- * Whether a node keeps its old member, and loses its successor. Safety rule: once the old member's removal may have been requested, that
- * takes a halt, after which the member is still a healthy voter.
+ * Whether a node keeps its old member, and loses its successor. Safety rule: a successor that votes is not given up for an old member that
+ * has failed. Once the old member's removal may have been requested, keeping it takes a halt, after which it is still a healthy voter.
  */
 export function keepsOldMember(run: Run, node: string): boolean {
   const { plan, progress, observation } = run;
-  const { steps, attempts } = subjectOf(progress, node);
-  // A withdrawal that is repeated has reset its steps.
-  if ('withdraw-member' in steps || 'withdraw-member' in attempts) return true;
+  if (hasBegun(run, node, 'withdraw-member')) return true;
   if (progress.phase.kind !== 'aborting') return false;
-  if (!hasBegunRemoval(run, node)) return true;
-  return (
-    progress.phase.after !== null &&
-    !hasPassed(progress, node, 'remove-member') &&
-    isHealthyVoter(observation, node, plan.settings.freshMs)
-  );
+  const isVoter = (name: string): boolean => isHealthyVoter(observation, name, plan.settings.freshMs);
+  if (!hasBegunRemoval(run, node)) return isVoter(node) || !isVoter(nameLatestMember(progress, node));
+  return progress.phase.after !== null && !hasPassed(progress, node, 'remove-member') && isVoter(node);
+}
+
+/** Whether a step may have made its call, or has passed. A step that is repeated has no state, but its number of attempts. */
+function hasBegun({ progress }: Pick<Run, 'progress'>, node: string, step: StepName): boolean {
+  const { steps, attempts } = subjectOf(progress, node);
+  return (steps[step]?.kind ?? 'started') !== 'started' || step in attempts;
 }
 
 /** The processes that run although no step needs them now. Empty for any other strategy. */

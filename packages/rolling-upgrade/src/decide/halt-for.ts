@@ -102,7 +102,8 @@ function adviseOnGroup(situation: Situation, stuck: Stuck, resume: NextCommand):
     'once the cause is fixed, to try again and end the run; a third abort ends it as it is',
   );
   if (keepsOldMember(situation, subject)) return [retry];
-  if (hasBegunRemoval(situation, subject)) return [resume, retry];
+  if (hasBegunRemoval(situation, subject) || situation.progress.phase.kind === 'aborting')
+    return [resume, retry];
   const withdraw = abort(`to remove the successor, keep ${subject}, and end the run`);
   const isSuccessorBad =
     wouldRecur(stuck) || evidence.some(({ kind, on }) => kind === 'no' && on !== 'group-unchanged');

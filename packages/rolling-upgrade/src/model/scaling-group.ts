@@ -72,7 +72,13 @@ export function isLeaving({ lifecycle }: Pick<GroupInstance, 'lifecycle'>): bool
 }
 
 /** How many instances a group has beyond its desired capacity, which it would terminate by its own choice. Negative if it would launch. Pure. */
-export function countSurplus({ instances, desired }: ObservedScalingGroup): number {
+export function countSurplus({
+  instances,
+  desired,
+}: {
+  readonly instances: readonly Pick<GroupInstance, 'lifecycle'>[];
+  readonly desired: number;
+}): number {
   return instances.filter((one) => !isLeaving(one) && !one.lifecycle.endsWith('Standby')).length - desired;
 }
 

@@ -128,10 +128,11 @@ test('a successor is neither removed nor terminated while the others would lose 
   expect(cluster.listProblemsAfterAbort()).toEqual([]);
 
   const at = await atStep('prove', { strategy: 'group' });
+  Object.assign(at.progress, { phase: { kind: 'aborting', because: 'broken', after: null } });
   const started = { kind: 'started', at: at.observation.at };
   Object.assign(at.progress.subjects['kv-1']?.steps ?? {}, { 'withdraw-member': started });
   expect(at.decide((seen) => silence(seen, 'kv-2'))).toMatchObject({ effect: { kind: 'remove-peer' } });
-  expect(at.decide((seen) => ['kv-1', 'kv-2'].forEach((node) => silence(seen, node))).kind).toBe('wait');
+  expect(at.decide((seen) => ['kv-2', 'kv-3'].forEach((node) => silence(seen, node))).kind).toBe('wait');
 });
 
 test('an abort removes no instance after the capacity was raised, and the third one ends the run as it is', async () => {

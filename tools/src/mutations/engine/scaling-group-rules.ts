@@ -5,6 +5,7 @@ const withdrawal = 'decide/steps/withdraw-successor.ts';
 const gates = 'decide/gates/scaling-group.ts';
 const successor = 'decide/gates/successor.ts';
 const proof = 'proof/scaling-group.test.ts';
+const failures = 'proof/scaling-group-failures.test.ts';
 const abort = 'proof/scaling-group-abort.test.ts';
 
 /** Rules of the replacement of members through an Auto Scaling group. */
@@ -75,7 +76,7 @@ export const scalingGroupRules: readonly Mutation[] = [
   {
     rule: 'the old member is removed only while its successor is proved',
     file: steps,
-    find: 'before: successorGates,',
+    find: 'before: successorGates.map(whileListed),',
     put: 'before: [],',
     test: [proof, 'a successor is not proved'],
   },
@@ -89,8 +90,8 @@ export const scalingGroupRules: readonly Mutation[] = [
   {
     rule: 'an old member that has joined again is not terminated',
     file: steps,
-    find: '[oldMemberStaysOut, ...successorGates]',
-    put: 'successorGates',
+    find: '[oldMemberStaysOut, quorumWithoutNode,',
+    put: '[quorumWithoutNode,',
     test: [proof, 'joins again'],
   },
   {
@@ -130,7 +131,7 @@ export const scalingGroupRules: readonly Mutation[] = [
   },
   {
     rule: 'the launch hooks of a returning instance are completed',
-    file: withdrawal,
+    file: 'decide/steps/return-from-standby.ts',
     find: "old.lifecycle === 'Pending:Wait'",
     put: 'false',
     test: [abort, 'launch hook of an instance'],
@@ -148,5 +149,19 @@ export const scalingGroupRules: readonly Mutation[] = [
     find: 'groupSuspended, survivesReturn]',
     put: 'groupSuspended]',
     test: [abort, 'stays in standby'],
+  },
+  {
+    rule: 'a successor that votes is not given up for an old member that has failed',
+    file: 'decide/group-site.ts',
+    find: 'isVoter(node) || !isVoter(nameLatestMember(progress, node))',
+    put: 'true',
+    test: [failures, 'keeps the successor'],
+  },
+  {
+    rule: "an abort keeps an instance that stands in for another node's",
+    file: withdrawal,
+    find: 'launched[countDeparted(here)]',
+    put: 'launched[0]',
+    test: [failures, 'launched for another member'],
   },
 ];

@@ -4,7 +4,7 @@ import type { AdoptedCluster, MemberNode } from './record.js';
 const unsurveyed = {
   reason: 'nodes-differ',
   strategies: ['upgrade'],
-  says: 'its Auto Scaling group has replaced members since the adoption.',
+  says: 'its Auto Scaling group has launched it since the adoption.',
 };
 
 /** The record of an adopted cluster, whose nodes change while its Auto Scaling group replaces them. */
@@ -20,16 +20,20 @@ export class Roster {
     return this.#cluster;
   }
 
-  /** Replaces the nodes. Safety rule: once a node is new, root volumes are replaced only after another adoption. */
+  /** Replaces the nodes. Safety rule: while the cluster has a new one, its root volumes are replaced only after another adoption. */
   setNodes(nodes: readonly MemberNode[]): void {
-    const { nodes: known, blockers = [] } = this.#cluster;
-    const hasNew = nodes.some((node) => !known.includes(node));
-    if (!hasNew && nodes.length === known.length) return;
-    const others = blockers.filter(({ says }) => says !== unsurveyed.says);
+    const { nodes: known, blockers: recorded = [], ...rest } = this.#cluster;
+    const added = nodes.filter((node) => !known.includes(node));
+    if (added.length === 0 && nodes.length === known.length) return;
+    const staying = known.filter((node) => nodes.includes(node)).map(({ name }) => name);
+    const blockers = [
+      ...recorded.filter(({ says, node = '' }) => says !== unsurveyed.says || staying.includes(node)),
+      ...added.map(({ name }) => ({ ...unsurveyed, node: name })),
+    ];
     this.#cluster = {
-      ...this.#cluster,
+      ...rest,
       nodes,
-      ...(hasNew && { version: 2, blockers: [...others, unsurveyed] }),
+      ...(blockers.length === 0 ? { version: 1 } : { version: 2, blockers }),
     };
   }
 

@@ -1,7 +1,10 @@
 import type { Effect } from '../../journal/effect.js';
 import { notApplicable, notYet, type Verdict } from '../../journal/verdict.js';
+import { isHealthyVoter } from '../../model/health.js';
+import { byId } from '../../model/index-of.js';
 import { isLeaving } from '../../model/scaling-group.js';
 import { imageFitsData } from '../gates/image-fits-data.js';
+import { quorumWithoutNode } from '../gates/quorum-without-node.js';
 import { credentialsLast, notLeader, settingsSafe, snapshotInspected } from '../gates/safety.js';
 import {
   groupSuspended,
@@ -26,7 +29,14 @@ import {
   zonesBalanced,
 } from '../gates/successor.js';
 import { toleranceRestored } from '../gates/whole-again.js';
-import { findInstance, listNewInstances, readGroup, toSuccessorSite } from '../group-site.js';
+import {
+  findInstance,
+  hasLeft,
+  hasTriedLong,
+  listNewInstances,
+  readGroup,
+  toSuccessorSite,
+} from '../group-site.js';
 import type { Gate, NodeSite, Step } from '../site.js';
 import { healthGates } from './after.js';
 import { handOver, saveSnapshot } from './before.js';
@@ -111,23 +121,46 @@ const proveSuccessor: Step<NodeSite> = {
 const removeOldMember: Step<NodeSite> = {
   ...steering,
   name: 'remove-member',
-  before: successorGates,
-  act: ({ node, move }) => ({ kind: 'remove-peer', address: node.address, instance: move.from ?? '' }),
+  before: successorGates.map(whileListed),
+  act: (here) => ({
+    kind: 'remove-peer',
+    address: here.node.address,
+    ...(!isOldMemberLost(here) && { instance: here.move.from ?? '' }),
+  }),
   after: [(here) => hasActed(here, 'remove-member'), oldMemberUnlisted],
 };
 
+/** Once no member lists the old one, a repeated call only stops its unit. */
+function whileListed(gate: Gate<NodeSite>): Gate<NodeSite> {
+  return (here) => (oldMemberUnlisted(here).kind === 'holds' ? notApplicable('member-changed') : gate(here));
+}
+
+/** Whether the old member can neither leave nor be stopped, because its instance is gone, is stopped or hangs. */
+function isOldMemberLost(here: NodeSite): boolean {
+  const { observation, move, plan } = here;
+  if (isHealthyVoter(observation, move.node, plan.settings.freshMs)) return false;
+  const isStopped = byId(observation.cloud.instances).get(move.from ?? '')?.state === 'stopped';
+  return isStopped || hasLeft(here, move.from) || hasTriedLong(here, 'remove-member');
+}
+
 /** Once the instance is leaving, only its lifecycle hooks remain, which no member's health should delay. */
 function untilLeaving(gate: Gate<NodeSite>): Gate<NodeSite> {
-  return (here) => {
-    const old = findInstance(here, here.move.from);
-    return old !== undefined && isLeaving(old) ? notApplicable('one-instance') : gate(here);
-  };
+  return (here) => (hasLeft(here, here.move.from) ? notApplicable('one-instance') : gate(here));
+}
+
+/** An abort needs only a quorum, because the group can replace a member that has failed since only once the run has ended. */
+function unlessAborting(gate: Gate<NodeSite>): Gate<NodeSite> {
+  return (here) => (here.progress.phase.kind === 'aborting' ? notApplicable('one-instance') : gate(here));
 }
 
 const terminateOld: Step<NodeSite> = {
   ...steering,
   name: 'retire-old',
-  before: [groupSuspended, hasNoSurplus, ...[oldMemberStaysOut, ...successorGates].map(untilLeaving)],
+  before: [
+    groupSuspended,
+    hasNoSurplus,
+    ...[oldMemberStaysOut, quorumWithoutNode, ...successorGates.map(unlessAborting)].map(untilLeaving),
+  ],
   act: (here) => terminateInGroup(here, here.move.from),
   after: [(here) => judgeTermination(here, here.move.from ?? '')],
 };

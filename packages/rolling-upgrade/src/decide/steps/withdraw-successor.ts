@@ -1,4 +1,3 @@
-import type { Effect } from '../../journal/effect.js';
 import { subjectOf } from '../../journal/progress.js';
 import { findSuccessor, readResult } from '../../journal/successors.js';
 import { holds, no, notApplicable, notYet, reopen, type Verdict } from '../../journal/verdict.js';
@@ -13,16 +12,14 @@ import {
   survivesReturn,
 } from '../gates/scaling-group.js';
 import { listHealthyAnswers, noUnknownPeer } from '../gates/successor.js';
-import { findInstance, listNewInstances, readGroup } from '../group-site.js';
+import { countDeparted, findInstance, hasTriedLong, listNewInstances, readGroup } from '../group-site.js';
 import type { NodeSite, Step } from '../site.js';
 import { hasActed } from './resize.js';
-import { resumeProcess, steering, terminateInGroup } from './scaling-group.js';
+import { chooseReturnCall, oldInstanceBack } from './return-from-standby.js';
+import { steering, terminateInGroup } from './scaling-group.js';
 
 /** A change that the group has accepted shows in its listings within this time (ms). Until then, a missing instance proves nothing. */
 const listingMs = 15_000;
-
-/** How long a successor gets to leave the cluster (ms). A hung one is terminated instead, and its peer is removed afterwards. */
-const leavingMs = 60_000;
 
 /** Safety rule: autopilot may have promoted the successor already, so it leaves the cluster before its instance is terminated. */
 const withdrawMember: Step<NodeSite> = {
@@ -38,14 +35,23 @@ const withdrawMember: Step<NodeSite> = {
   finds: (here) => {
     const withdrawn = findWithdrawn(here);
     const { instance = '', address = '' } = readResult(here.progress, here.subject, 'launch') ?? {};
-    return { instance: withdrawn?.id ?? instance, address: withdrawn?.machine?.address ?? address };
+    return {
+      instance: withdrawn?.id ?? instance,
+      address: withdrawn?.machine?.address ?? address,
+      isRemoved: hasActed(here, 'withdraw-member').kind === 'holds' ? 'yes' : 'no',
+    };
   },
 };
 
 const terminateSuccessor: Step<NodeSite> = {
   ...steering,
   name: 'terminate-successor',
-  before: [groupSuspended, hasNoSurplus, (here) => quorumWithoutSuccessor(here, 'terminated')],
+  before: [
+    groupSuspended,
+    hasNoSurplus,
+    (here) =>
+      quorumWithoutSuccessor(here, readWithdrawn(here, 'isRemoved') === 'yes' ? 'removed' : 'terminated'),
+  ],
   act: (here) => terminateInGroup(here, readWithdrawn(here, 'instance')),
   after: [successorTerminated],
 };
@@ -56,8 +62,8 @@ const removePeer: Step<NodeSite> = {
   name: 'remove-peer',
   before: [],
   act: (here) => {
-    const address = readWithdrawn(here, 'address');
-    return address === '' ? null : { kind: 'remove-peer', address };
+    const address = findPeerToRemove(here) ?? listFormerAddresses(here).at(-1);
+    return address === undefined ? null : { kind: 'remove-peer', address };
   },
   after: [peerRemoved],
 };
@@ -90,10 +96,31 @@ export const afterWithdrawal: Step<NodeSite> = {
 /** The instance to withdraw: the journaled successor, or else one that the group has launched unnoticed. */
 function findWithdrawn(here: NodeSite): GroupInstance | undefined {
   const launched = listNewInstances(here);
-  return launched.find(({ id }) => id === here.replacement) ?? launched[0];
+  // Safety rule: an instance that stands in for another node's lost one stays.
+  return launched.find(({ id }) => id === here.replacement) ?? launched[countDeparted(here)];
 }
 
-function readWithdrawn({ progress, subject }: NodeSite, field: 'address' | 'instance'): string {
+/** The addresses of the terminated successors. The group may have replaced the journaled one by itself, and may have reused an address. */
+function listFormerAddresses(here: NodeSite): readonly string[] {
+  const launched = String(readResult(here.progress, here.subject, 'launch')?.['address'] ?? '');
+  const used = readGroup(here).instances.flatMap((one) =>
+    isLeaving(one) ? [] : (one.machine?.address ?? []),
+  );
+  return [...new Set([launched, readWithdrawn(here, 'address')]).difference(new Set(['', ...used]))];
+}
+
+/** The next address whose peer the step removes; undefined once the service has confirmed the last one. */
+function findPeerToRemove(here: NodeSite): string | undefined {
+  const addresses = listFormerAddresses(here);
+  const state = subjectOf(here.progress, here.subject).steps['remove-peer'];
+  if (state === undefined || state.kind === 'started' || state.effect?.kind !== 'remove-peer')
+    return addresses[0];
+  return addresses[
+    Math.max(0, addresses.indexOf(state.effect.address) + (state.kind === 'intended' ? 0 : 1))
+  ];
+}
+
+function readWithdrawn({ progress, subject }: NodeSite, field: 'address' | 'instance' | 'isRemoved'): string {
   return String(readResult(progress, subject, 'withdraw-member')?.[field] ?? '');
 }
 
@@ -111,8 +138,8 @@ function successorHasLeft(here: NodeSite): Verdict {
       : notYet('a-later-look', 'waiting for the group to list any instance that it has launched');
   if ('because' in withdrawn.member) return holds(on, `the member on ${withdrawn.id} is not known`);
   const left = hasActed(here, 'withdraw-member');
-  const triedMs = Math.min(ageMs, here.observation.at - here.progress.attachedAt);
-  const isHung = triedMs > leavingMs && quorumWithoutSuccessor(here, 'terminated').kind === 'holds';
+  const isHung =
+    hasTriedLong(here, 'withdraw-member') && quorumWithoutSuccessor(here, 'terminated').kind === 'holds';
   return left.kind !== 'holds' && isHung ? holds(on, `${withdrawn.id} does not leave the cluster`) : left;
 }
 
@@ -126,10 +153,13 @@ function successorTerminated(here: NodeSite): Verdict {
     : judgeTermination(here, id);
 }
 
-/** A further successor may be a peer too. The next step withdraws that one. */
+/** The member of another new instance is an unknown peer too, so then only the service's confirmation counts. */
 function peerRemoved(here: NodeSite): Verdict {
   if (listNewInstances(here).length === 0) return noUnknownPeer(here);
-  return readWithdrawn(here, 'address') === '' ? notApplicable('voters-back') : hasActed(here, 'remove-peer');
+  const address = findPeerToRemove(here);
+  return address === undefined
+    ? notApplicable('voters-back')
+    : notYet('voters-back', `a peer at ${address} may remain`);
 }
 
 /**
@@ -153,42 +183,8 @@ function capacityNotRaised(here: NodeSite): Verdict {
 
 /** Gate: the group has not filled the gap again, as it does if `terraform apply` resumes `Launch`. */
 function noFurtherSuccessor(here: NodeSite): Verdict {
-  const [further] = listNewInstances(here);
+  const further = findWithdrawn(here);
   return further === undefined
     ? notApplicable('successor-listed')
     : reopen('successor-listed', 'withdraw-member', `the group has launched ${further.id}`);
-}
-
-/**
- * Leaving standby raises the desired capacity by one, which the maximum may forbid, so the capacity is lowered first. A raised maximum
- * would instead make the next `terraform apply` scale the group in.
- */
-function chooseReturnCall(here: NodeSite): Effect | null {
-  const { min = 0, desired = 0 } = here.plan.scalingGroup ?? {};
-  const old = findInstance(here, here.move.from);
-  if (old === undefined || isLeaving(old) || old.lifecycle === 'InService')
-    return hasLoweredSizes(here) ? { kind: 'resize-group', min, desired } : null;
-  // AWS documents that an instance skips the launch hooks here. If it does wait, no boot completes them, and the group may terminate it.
-  if (old.lifecycle === 'Pending:Wait')
-    return { kind: 'complete-hooks', instance: old.id, result: 'CONTINUE' };
-  if (old.lifecycle !== 'Standby') return null;
-  if (readGroup(here).desired === desired)
-    return { kind: 'resize-group', min: Math.min(min, desired - 1), desired: desired - 1 };
-  return resumeProcess(here, 'Launch') ?? { kind: 'exit-standby', instance: old.id };
-}
-
-function hasLoweredSizes(here: NodeSite): boolean {
-  const { min = 0, desired = 0 } = here.plan.scalingGroup ?? {};
-  const group = readGroup(here);
-  return group.desired === desired - 1 || (min === desired && group.min === min - 1);
-}
-
-function oldInstanceBack(here: NodeSite): Verdict {
-  const on = 'in-service';
-  const id = here.move.from ?? '';
-  const old = findInstance(here, id);
-  const isGone = old === undefined || isLeaving(old);
-  if (!isGone && old.lifecycle !== 'InService') return notYet(on, `${id} is ${old.lifecycle}`);
-  if (hasLoweredSizes(here)) return notYet(on, 'the sizes of the group are not restored yet');
-  return holds(on, isGone ? `${id} has left the group` : `${id} is in service again`);
 }

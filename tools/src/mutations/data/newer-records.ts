@@ -84,7 +84,7 @@ export const newerRecordInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'held-groups.json keeps unknown keys',
-        file: `${operator}/adopted/suspended-groups.ts`,
+        file: `${operator}/adopted/suspension-note.ts`,
         find: 'held, await readStored(account, cluster)',
         put: 'held, null',
         test: [operatorTest, 'held-groups.json keeps'],

@@ -76,7 +76,7 @@ export const productionInvariants: readonly DataInvariant[] = [
       ),
       adopted(
         'an adopted upgrade is checked',
-        'refuseDamagingUpgrade(opened.service, planned);',
+        'refuseDamage(session, planned);',
         ';',
         'adopted',
       ),

@@ -129,8 +129,8 @@ export const runRules: readonly Mutation[] = [
   },
   {
     rule: 'a booting instance does not delay the observations of a stopped member',
-    file: 'perform/run.ts',
-    find: 'listQueriedNodes(progress, observation), scope',
+    file: 'perform/observe-run.ts',
+    find: 'listQueriedNodes(progress, last), scope',
     put: 'undefined, scope',
     test: ['proof/launch-ahead.test.ts', 'no instance of a later node is queried'],
   },
@@ -186,8 +186,8 @@ export const runRules: readonly Mutation[] = [
   {
     rule: 'an abort terminates unused replacements',
     file: 'decide/strategies.ts',
-    find: '[removeUnused, ',
-    put: '[',
+    find: ': [removeUnused]',
+    put: ': []',
     test: [stories, 'an abort terminates instances launched ahead and'],
   },
   {

@@ -29,7 +29,7 @@ export const scalingGroupRules: readonly Mutation[] = [
     file: gates,
     find: 'source === planned && image === plan.image.id',
     put: 'true',
-    test: [proof, 'would now launch'],
+    test: [proof, 'would now launch version 3'],
   },
   {
     rule: 'a changed capacity halts the run',
@@ -113,7 +113,7 @@ export const scalingGroupRules: readonly Mutation[] = [
     file: withdrawal,
     find: '  removePeer,\n  exitStandby',
     put: '  exitStandby',
-    test: [abort, 'accepts no login'],
+    test: [abort, 'an abort keeps all old members'],
   },
   {
     rule: 'a successor is withdrawn only if the others keep their quorum',

@@ -127,15 +127,15 @@ export const takeDownRules: readonly Mutation[] = [
   {
     rule: 'every step has a deadline',
     file: 'decide/decide-step.ts',
-    find: 'if (!isOverdue(',
-    put: 'if (true || isOverdue(',
+    find: 'if (!isLate(',
+    put: 'if (true || isLate(',
     test: [tests, 'a deadline halts'],
   },
   {
     rule: 'a deadline also ends retries',
     file: 'decide/decide-step.ts',
-    find: 'if (isOverdue(',
-    put: 'if (false && isOverdue(',
+    find: 'if (isLate(',
+    put: 'if (false && isLate(',
     test: [tests, 'a deadline also ends endless retries'],
   },
   {

@@ -4,53 +4,20 @@ import { z } from 'zod';
 import {
   expectUnhealthyWithoutQuorum,
   moultWith,
-  onceUp,
   request,
   say,
   upgradeUnderTraffic,
 } from './described/described-cluster.js';
 import { OwnersCluster } from './owners-cluster.js';
-import { type Client, OwnersTraffic } from './owners-traffic.js';
+import { OwnersTraffic } from './owners-traffic.js';
+import { api, client, initializeVault } from './vault/vault-cluster.js';
 
-const secret = z.object({ data: z.object({ value: z.string() }) }).nullable();
-const voters = z.object({
-  data: z.object({ config: z.object({ servers: z.array(z.object({ voter: z.literal(true) })).length(3) }) }),
-});
 const auditFolder = '/var/log/vault audit';
-const api = (address: string, path: string): string => `http://${address}:8200/v1/${path}`;
-
-/** A Vault client for the test traffic. A standby forwards reads to the active member, so every read returns that member's data. */
-const client: Client = {
-  write: async (address, key, token) => {
-    await request('PUT', api(address, `shop/${key}`), { 'X-Vault-Token': token }, { value: btoa(key) });
-  },
-  read: async (address, key, token) =>
-    secret.parse(await request('GET', api(address, `shop/${key}`), { 'X-Vault-Token': token }))?.data.value ??
-    null,
-};
 
 /** Initializes the cluster, and returns its root token, one with the permissions that the guide lists, and one that can read only Raft's state. */
 async function initialize(address: string): Promise<Record<'limited' | 'operator' | 'root', string>> {
-  await onceUp('Vault', () => request('GET', api(address, 'sys/init'), {}));
-  const body = JSON.stringify({ recovery_shares: 1, recovery_threshold: 1 });
-  const answer = await fetch(api(address, 'sys/init'), { method: 'PUT', body });
-  const root = z.object({ root_token: z.string() }).parse(await answer.json()).root_token;
-  const call = (method: string, path: string, json?: unknown) =>
-    request(method, api(address, path), { 'X-Vault-Token': root }, json);
-  await onceUp('three voters', async () => voters.parse(await call('GET', 'sys/storage/raft/configuration')));
-  await call('POST', 'sys/mounts/shop', { type: 'kv' });
-  const policy = ['configuration', 'autopilot/configuration', 'snapshot']
-    .map((path) => `path "sys/storage/raft/${path}" { capabilities = ["read"] }`)
-    .join('\n');
-  const needs = `path "sys/audit" { capabilities = ["read", "sudo"] }
-    path "sys/mounts" { capabilities = ["read"] }
-    path "sys/auth" { capabilities = ["read"] }`;
-  await call('PUT', 'sys/policies/acl/raft', { policy });
-  await call('PUT', 'sys/policies/acl/needs', { policy: needs });
+  const { root, call, createToken } = await initializeVault(address);
   await call('PUT', 'sys/audit/file', { type: 'file', options: { file_path: `${auditFolder}/audit.log` } });
-  const created = z.object({ auth: z.object({ client_token: z.string() }) });
-  const createToken = async (...policies: string[]): Promise<string> =>
-    created.parse(await call('POST', 'auth/token/create', { policies })).auth.client_token;
   return { root, operator: await createToken('raft', 'needs'), limited: await createToken('raft') };
 }
 

@@ -12,6 +12,9 @@ const changeMs = 8_000;
 /** The deadline of a leave (ms). By then a server has left gossip, and it drains its requests without the caller. */
 const leaveMs = 10_000;
 
+/** The deadline of a member's view of gossip (ms). It is short, so that a member that hangs does not hold up a removal. */
+const viewMs = 2_000;
+
 /** A server to remove. Without `name`, the names that gossip has at its address count. */
 interface Server {
   readonly address: string;
@@ -76,6 +79,36 @@ export async function removeServer(
     const body = JSON.stringify({ Node: node });
     await ask(manager, { ...limits, method: 'PUT', path: '/v1/catalog/deregister', body });
   }
+}
+
+/**
+ * Erases the removed servers at an address from gossip. Safety rule: when Consul declares such a server dead, and again when it forgets it a
+ * day later, the other servers drop their route to that address. If a server with another name has it by then and leads, they answer "No
+ * cluster leader" (seen with 1.7.3). Resolves with false while a member has not declared the server dead, and does nothing if it still runs.
+ */
+export async function pruneServers(
+  connection: ClusterConnection,
+  address: string,
+  limits: CallOptions,
+): Promise<boolean> {
+  const replies = await Promise.allSettled(
+    connection.nodes.map(async (node) => {
+      const caller = await openCaller({ ...connection, nodes: [node] });
+      const servers = await listServersAt(caller, address, { ...limits, deadlineMs: viewMs });
+      return servers.map((server) => ({ ...server, caller }));
+    }),
+  );
+  if (replies.every((reply) => reply.status === 'rejected')) return false;
+  const seen = replies.flatMap((reply) => (reply.status === 'fulfilled' ? reply.value : []));
+  for (const [name, views] of Map.groupBy(seen, (server) => server.name)) {
+    const [first] = views;
+    if (first === undefined || views.every(({ status }) => status === 'alive')) continue;
+    // Pruning a server that is not dead yet blocks a member's gossip for 8 s.
+    if (views.some(({ status }) => status === 'alive' || status === 'leaving')) return false;
+    const path = `/v1/agent/force-leave/${encodeURIComponent(name)}?prune`;
+    await ask(first.caller, { ...limits, method: 'PUT', path });
+  }
+  return true;
 }
 
 async function deletePeer(caller: Caller, address: string, limits: CallOptions): Promise<void> {

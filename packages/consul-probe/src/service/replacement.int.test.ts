@@ -67,7 +67,7 @@ async function awaitAnswers(members: readonly Member[], answer: object): Promise
     .toMatchObject(members.map(() => ({ answer: { healthy: true, ...answer } })));
 }
 
-test('the leader is replaced, and a later server with its name and address joins and is removed after its death', async () => {
+test('the leader is replaced, and a later server at its address joins and is removed after its death', async () => {
   const token = randomUUID();
   await using cluster = await Cluster.start({
     token,
@@ -119,11 +119,17 @@ test('the leader is replaced, and a later server with its name and address joins
   expect(wasRunning[0]).toBe(true);
   await awaitAnswers(staying, { voters: namesOf(staying), nonVoters: [] });
 
-  const namesake = await add(old.spec.node, old.spec.address);
-  await awaitAnswers([...staying, namesake], { voters: namesOf(all), nonVoters: [], sentinel: 'readable' });
-  await namesake.kill();
-  await awaitAnswers(staying, { voters: namesOf(all) });
+  const later = await add('consul-5', old.spec.address);
+  const voters = namesOf([...staying, later]);
+  await awaitAnswers([...staying, later], { voters, nonVoters: [], sentinel: 'readable' });
+  await later.kill();
+  await awaitAnswers(staying, { voters });
+  await vi.waitFor(() => consulReplacement.removePeer(removal), patiently);
   await consulReplacement.removePeer(removal);
-  await consulReplacement.removePeer(removal);
+  // An entry that stayed in gossip would later take a new server at its address out of the others' routes.
+  for (const { client } of staying)
+    await expect
+      .poll(async () => (await client.agentMembers()).map(({ name }) => name).toSorted())
+      .toEqual(namesOf(staying));
   await awaitAnswers(staying, { voters: namesOf(staying), nonVoters: [] });
 }, 240_000);

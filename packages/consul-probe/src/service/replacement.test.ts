@@ -1,11 +1,12 @@
 import { once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterConnection } from '@moult/service';
 import { expect, test } from 'vitest';
 import { consulReplacement } from './replacement.js';
 
-const gossipStates = { alive: 1, left: 3, failed: 4 };
+const gossipStates = { alive: 1, leaving: 2, left: 3, failed: 4 };
 
 /** The server `kv-1`, which stays, and `kv-4`, behind one HTTP server on loopback. */
 class FakeServers implements AsyncDisposable {
@@ -69,6 +70,7 @@ class FakeServers implements AsyncDisposable {
 
 const address = '10.0.0.4';
 const forceLeave = '/v1/agent/force-leave/kv-4';
+const prune = `${forceLeave}?prune`;
 const cleanUp = ['/v1/operator/raft/peer?id=10.0.0.4', '/v1/catalog/deregister'];
 
 test('a server that has left is stopped before it exits, and its leave is not forced', async () => {
@@ -78,7 +80,7 @@ test('a server that has left is stopped before it exits, and its leave is not fo
     address,
     running: servers.running,
   });
-  expect(servers.changes).toEqual(['/v1/agent/leave', 'stop', ...cleanUp]);
+  expect(servers.changes).toEqual(['/v1/agent/leave', 'stop', ...cleanUp, prune]);
 }, 8_000);
 
 test('a server that refuses to leave is stopped and forced out', async () => {
@@ -99,6 +101,23 @@ test('a terminated server is removed by its address, and no agent at another add
   await consulReplacement.removePeer({ connection, address: '10.0.0.5' });
   expect(servers.changes).toEqual([]);
   await consulReplacement.removePeer({ connection, address });
+  expect(servers.changes).toEqual([forceLeave, ...cleanUp, prune]);
+});
+
+test('a server is erased from gossip once it is declared dead, and not before', async () => {
+  await using servers = new FakeServers();
+  servers.status = 'leaving';
+  const removing = consulReplacement.removePeer({ connection: await servers.connect(), address });
+  await expect.poll(() => servers.changes).toEqual(cleanUp);
+  expect(await Promise.race([removing, sleep(600, 'waiting')])).toBe('waiting');
+  servers.status = 'left';
+  await removing;
+  expect(servers.changes).toEqual([...cleanUp, prune]);
+});
+
+test('a server that keeps running does not block its removal by address', async () => {
+  await using servers = new FakeServers();
+  await consulReplacement.removePeer({ connection: await servers.connect(), address });
   expect(servers.changes).toEqual([forceLeave, ...cleanUp]);
 });
 

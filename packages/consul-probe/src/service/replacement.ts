@@ -4,7 +4,14 @@ import { awaitUnlessAborted } from '@moult/member-probe/internal';
 import { type ClusterConnection, type MemberReplacement, type PeerRemoval, poll } from '@moult/service';
 import { connectToConsul, openConsulTransport, readOperatorToken } from '../access/consul-api.js';
 import { consulAcl } from '../client/acl.js';
-import { chooseReachable, isAlive, isPeerAt, removeServer, requestLeave } from './remove-server.js';
+import {
+  chooseReachable,
+  isAlive,
+  isPeerAt,
+  pruneServers,
+  removeServer,
+  requestLeave,
+} from './remove-server.js';
 
 /** The contract's limit for one attempt at a removal (ms). */
 const attemptMs = 15_000;
@@ -93,6 +100,13 @@ async function stopAndRemove(
     await running.stop();
   }
   await removeServer(connection, { address }, limits);
+  await poll(
+    async () =>
+      (await pruneServers(all, address, limits))
+        ? { kind: 'done', value: null }
+        : { kind: 'not-yet', because: 'gossip has not declared it dead' },
+    { what: `gossip to forget ${address}`, everyMs: 500, deadlineMs: attemptMs, signal: limits.signal },
+  );
 }
 
 /**

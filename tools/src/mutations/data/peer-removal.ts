@@ -41,6 +41,13 @@ export const peerRemovalInvariants: readonly DataInvariant[] = [
     ],
     callSites: [
       {
+        rule: 'a removed Consul server is erased from gossip',
+        file: `${consul}/replacement.ts`,
+        find: 'await pruneServers(all, address, limits)',
+        put: 'true',
+        test: [consulTests, 'erased from gossip once it is declared dead'],
+      },
+      {
         rule: 'Consul stops no server without a leader',
         file: `${consul}/replacement.ts`,
         find: 'await chooseReachable(all, limits)',

@@ -148,7 +148,7 @@ describe('the blockers of a replacement', () => {
     await using cluster = new FakeVault();
     const replacement = replacementOf({ removePeer: { ...calls, id: 'raft.data.id' } });
     expect(await replacement.findBlockers(await cluster.connect([1]))).toEqual([
-      'Members cannot be replaced: removePeer.id has no single value for ip-10-0-0-1.',
+      'removePeer.id has no single value for ip-10-0-0-1.',
     ]);
   });
 

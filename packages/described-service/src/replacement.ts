@@ -67,7 +67,7 @@ async function findBlockers({ id }: PeerRemovalCalls, context: QueryContext): Pr
     const lacksId = id !== undefined && peers.find(({ name }) => name === node)?.id === undefined;
     return lacksId ? [...failed, `removePeer.id has no single value for ${node}`] : failed;
   });
-  return [...new Set(blockers)].map((one) => `Members cannot be replaced: ${one.replace(/\.$/, '')}.`);
+  return [...new Set(blockers)].map((one) => `${one.replace(/\.$/, '')}.`);
 }
 
 function addPeer(connection: ClusterConnection, name: string, address: string): ClusterConnection {

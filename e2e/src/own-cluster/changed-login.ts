@@ -75,7 +75,7 @@ async function outliveChange(
   expect(await readStarts()).toEqual(starts);
 }
 
-/** Deletes the secrets of `dev` that no node has a copy of, and recovers as docs/guides/restore-a-secret.md says. */
+/** Deletes the secrets of `dev` that no node has a copy of, and recovers as docs/guides/reset-a-login.md#restore-a-deleted-secret says. */
 export async function outliveDeletedSecrets({ service, lab, team }: Place): Promise<void> {
   const secrets = lab.secrets();
   const passwords = (await secrets.list()).filter((name) => name.startsWith('password-'));

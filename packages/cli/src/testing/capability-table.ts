@@ -13,7 +13,7 @@ const features: readonly Feature[] = [
     'rehearse-a-change.md',
     (one) => one.workload !== undefined || one.scriptedWorkload !== undefined,
   ],
-  ['finalize', 'finalize-an-upgrade.md', (one) => one.finalization],
+  ['finalize', 'upgrade-production.md#finalize-an-upgrade', (one) => one.finalization],
   ['report overrides', '../reference/service-settings.md#overrides', (one) => one.overrides],
   ['rebuild a member', 'replace-a-failed-machine.md#lost-data', (one) => one.rebuild],
   ['resize', 'resize-a-cluster.md', (one) => one.resize],

@@ -136,8 +136,9 @@ function recipeOf(request: ServiceImageRequest): ImageDefinitionInput {
 /** The image recipe for Cassandra clusters. */
 export const images: ServiceImages = {
   defaultVersion,
+  testedVersions: ['4.1.10', '5.0.8', '5.0.9'],
   supports: ['debian', 'source'],
-  series: { '4.1': { ran: true }, '5.0': { ran: true } },
+  series: { '4.1': {}, '5.0': {} },
   // 16 GiB of memory give a heap of about 8 GiB. The publisher's minimum is 8 GiB of memory.
   production: { instanceType: 'm7i.xlarge', volumeGiB: 200, minMemoryGiB: 8, minVolumeGiB: 20 },
   warnings,

@@ -102,15 +102,13 @@ const arm64: Arm64Packages = {
 
 /** The Community Edition supports its three latest series, so 1.8 to 1.21 have ended: https://endoflife.date/consul */
 const series = Object.fromEntries(
-  Array.from({ length: 14 }, (_, at) => `1.${String(at + 8)}`).map((name) => [
-    name,
-    { ran: ['1.8', '1.9', '1.10', '1.14'].includes(name), endOfLife: 'past' },
-  ]),
+  Array.from({ length: 14 }, (_, at) => `1.${String(at + 8)}`).map((name) => [name, { endOfLife: 'past' }]),
 );
 
 /** The image recipe for Consul clusters. */
 export const images: ServiceImages = {
   defaultVersion,
+  testedVersions: ['1.7.3', '1.8.7', '1.9.17', '1.10.1', '1.14.11'],
   supports: ['debian', 'source'],
   series,
   production: { instanceType: 'm7i.large', volumeGiB: 100, minMemoryGiB: 8, minVolumeGiB: 10 },

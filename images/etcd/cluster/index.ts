@@ -108,13 +108,14 @@ function warnings({ settings }: ServiceImageRequest): readonly string[] {
 /** The image recipe for etcd clusters. */
 export const images: ServiceImages = {
   defaultVersion,
+  testedVersions: ['3.4.23', '3.5.16', '3.5.30', '3.5.36', '3.6.17', '3.6.18', '3.7.4'],
   supports: ['debian', 'source'],
   // https://endoflife.date/etcd
   series: {
-    '3.4': { ran: true, endOfLife: '2026-06-01' },
-    '3.5': { ran: true, endOfLife: '2027-07-08' },
-    '3.6': { ran: true },
-    '3.7': { ran: true },
+    '3.4': { endOfLife: '2026-06-01' },
+    '3.5': { endOfLife: '2027-07-08' },
+    '3.6': {},
+    '3.7': {},
   },
   // At the largest quota of 8 GiB, the volume holds the database, a defragmented copy and a received snapshot.
   production: { instanceType: 'm7i.large', volumeGiB: 40, minMemoryGiB: 8, minVolumeGiB: 10 },

@@ -16,11 +16,11 @@ const defaultVersion = '8.0.38';
 
 /** MongoDB did not publish 8.1 for self-managed servers. Dates: https://endoflife.date/mongodb */
 const releaseSeries = {
-  '7.0': { ran: true, endOfLife: '2027-08-31' },
-  '8.0': { ran: true, endOfLife: '2029-10-31' },
-  '8.2': { ran: false, endOfLife: '2026-07-31' },
-  '8.3': { ran: false, endOfLife: '2029-10-31' },
-  '9.0': { ran: false },
+  '7.0': { endOfLife: '2027-08-31' },
+  '8.0': { endOfLife: '2029-10-31' },
+  '8.2': { endOfLife: '2026-07-31' },
+  '8.3': { endOfLife: '2029-10-31' },
+  '9.0': {},
 };
 const supportedSeries = Object.keys(releaseSeries);
 
@@ -98,6 +98,7 @@ const noArm64: Problem = {
 /** The image recipe for MongoDB replica sets. */
 export const images: ServiceImages = {
   defaultVersion,
+  testedVersions: ['7.0.34', '8.0.23'],
   supports: ['debian', 'source'],
   series: releaseSeries,
   production: { instanceType: 'r7i.large', volumeGiB: 100, minMemoryGiB: 8, minVolumeGiB: 20 },

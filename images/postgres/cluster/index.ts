@@ -21,10 +21,10 @@ const defaultVersion = '18.7';
 
 /** The supported major versions, with the final releases of https://www.postgresql.org/support/versioning/ */
 const series = {
-  15: { ran: true, endOfLife: '2027-11-11' },
-  16: { ran: false, endOfLife: '2028-11-09' },
-  17: { ran: true, endOfLife: '2029-11-08' },
-  18: { ran: true, endOfLife: '2030-11-14' },
+  15: { endOfLife: '2027-11-11' },
+  16: { endOfLife: '2028-11-09' },
+  17: { endOfLife: '2029-11-08' },
+  18: { endOfLife: '2030-11-14' },
 };
 
 const reserved: readonly ReservedSettings[] = [
@@ -142,6 +142,7 @@ function problems(request: ServiceImageRequest): readonly Problem[] {
 /** The image recipe for PostgreSQL clusters. */
 export const images: ServiceImages = {
   defaultVersion,
+  testedVersions: ['15.18', '15.20', '17.9', '17.10', '17.12', '18.6'],
   supports: ['debian', 'extensions', 'source', 'upgradeFrom'],
   series,
   production: { instanceType: 'm7i.large', volumeGiB: 100, minMemoryGiB: 8, minVolumeGiB: 20 },

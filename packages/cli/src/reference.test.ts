@@ -10,17 +10,19 @@ import {
 } from './testing/command-reference.js';
 import { configurationTable } from './testing/configuration-table.js';
 import { deadlinesTable, settingsTable } from './testing/engine-tables.js';
+import { versionTable } from './testing/version-table.js';
 
 const tables: readonly (readonly [page: string, name: string, made: () => string | Promise<string>])[] = [
-  ['capabilities', 'capabilities', capabilityTable],
-  ['configuration', 'settings', configurationTable],
-  ['engine-settings', 'settings', settingsTable],
-  ['engine-settings', 'deadlines', deadlinesTable],
-  ['commands', 'defined', definedCommandList],
-  ['commands', 'release', releaseCommandList],
-  ['commands', 'moult', moultCommandList],
-  ['commands', 'adopted', adoptedCommandList],
-  ['commands', 'exit-codes', exitCodeTable],
+  ['reference/capabilities', 'capabilities', capabilityTable],
+  ['reference/configuration', 'settings', configurationTable],
+  ['reference/engine-settings', 'settings', settingsTable],
+  ['reference/engine-settings', 'deadlines', deadlinesTable],
+  ['reference/commands', 'defined', definedCommandList],
+  ['reference/commands', 'release', releaseCommandList],
+  ['reference/commands', 'moult', moultCommandList],
+  ['reference/commands', 'adopted', adoptedCommandList],
+  ['reference/commands', 'exit-codes', exitCodeTable],
+  ['hosts-and-versions', 'versions', versionTable],
 ];
 
 /** Normalizes a Markdown table by removing the blank lines, column padding and escapes that the formatter adds. */
@@ -32,8 +34,8 @@ function plain(table: string): string {
     .join('\n');
 }
 
-test.each(tables)('docs/reference/%s.md has the generated table of %s', async (page, name, made) => {
-  const path = new URL(`../../../docs/reference/${page}.md`, import.meta.url);
+test.each(tables)('docs/%s.md has the generated table of %s', async (page, name, made) => {
+  const path = new URL(`../../../docs/${page}.md`, import.meta.url);
   const [begin, end] = [`<!-- ${name}:begin -->`, `<!-- ${name}:end -->`];
   const text = await readFile(path, 'utf8');
   const [before = '', rest = ''] = text.split(begin);

@@ -15,6 +15,12 @@ export function shippedDescriptions(): readonly DescriptionFile[] {
   return descriptionsIn(join(import.meta.dirname, '../descriptions'));
 }
 
+/** The versions whose servers have run in Moult's tests, oldest first, for each shipped description that can create clusters. */
+export const testedVersions: Readonly<Record<string, readonly string[]>> = {
+  kafka: ['3.9.1', '4.1.0', '4.4.0'],
+  zookeeper: ['3.8.0', '3.8.6', '3.9.3', '3.9.6'],
+};
+
 /** The path of the skeleton that `moult service init` copies. It calls its service `SERVICE_NAME`. */
 export function locateSkeleton(): string {
   return join(import.meta.dirname, '../descriptions/skeleton.yaml');

@@ -4,6 +4,7 @@ import {
   descriptionsIn,
   type DescriptionFile,
   shippedDescriptions,
+  testedVersions,
 } from '@moult/described-service/internal/files';
 import type { ServiceEntry } from '@moult/operator/internal';
 import type { ServiceImages } from '@moult/image-builder';
@@ -48,7 +49,12 @@ function hasCreateKey({ path }: DescriptionFile): boolean {
 }
 
 async function loadDescribedImages(file: DescriptionFile, isOwn: boolean): Promise<ServiceImages> {
-  return { ...(await buildImages(file, isOwn)), shippedRecipe: await readShippedRecipe(file.name) };
+  const tested = isOwn ? undefined : testedVersions[file.name];
+  return {
+    ...(await buildImages(file, isOwn)),
+    ...(tested && { testedVersions: tested }),
+    shippedRecipe: await readShippedRecipe(file.name),
+  };
 }
 
 async function readShippedRecipe(name: string): Promise<ServiceImages['shippedRecipe']> {

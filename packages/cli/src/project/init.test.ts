@@ -6,6 +6,7 @@ import { resolveDefinedCluster, loadClusters } from '@moult/operator/internal';
 import { expect, onTestFinished, test } from 'vitest';
 import { builtInServices } from '../built-in.js';
 import { listServices } from '../command-line/services.js';
+import { recordOutput } from '../output/say.js';
 import { init } from './init.js';
 
 const invocation = (folder: string, options = {}) => ({
@@ -60,6 +61,36 @@ test.each(names)('the default version of %s is not known to damage data', async 
   await init(invocation(folder), name);
   const cluster = await prodOf(folder);
   expect(cluster?.service.findDataDamage?.(cluster.definition.service.version)).toBeUndefined();
+});
+
+async function readWarnings(folder: string, name: string, options = {}): Promise<readonly string[]> {
+  const lines: string[] = [];
+  const ignore = () => undefined;
+  using _ = recordOutput({ onMessage: (line) => lines.push(line), onData: ignore, onEvent: ignore });
+  await init({ ...invocation(folder, options), services: listServices(folder) }, name);
+  return lines.filter((line) => line.startsWith('warning:'));
+}
+
+test.each([...names, 'kafka', 'zookeeper'])(
+  'init %s warns if, and only if, its default version has never run',
+  async (name) => {
+    const folder = await emptyFolder();
+    const entry = listServices(folder).find((one) => one.name === name);
+    const { defaultVersion = '', testedVersions = [] } = (await entry?.images?.()) ?? {};
+    expect(testedVersions).not.toEqual([]);
+    const warning: unknown = expect.stringContaining(`${name} ${defaultVersion} has never run`);
+    expect(await readWarnings(folder, name)).toEqual(
+      testedVersions.includes(defaultVersion) ? [] : [warning],
+    );
+  },
+);
+
+test.each([
+  ['etcd', '3.5.16', 0],
+  ['etcd', '3.5.17', 1],
+  ['cassandra', '5.0.9+upgrading', 0],
+])('init %s with the version %s prints %i warnings', async (name, serviceVersion, count) => {
+  expect(await readWarnings(await emptyFolder(), name, { serviceVersion })).toHaveLength(count);
 });
 
 test.each(names)('the example of %s is valid', async (name) => {

@@ -46,6 +46,7 @@ export async function init(invocation: DefinedInvocation, service: string | unde
     );
     throw CommandFailed.ofInput(sentences);
   }
+  await warnOfUntestedVersion(invocation, added);
   ignoreFolder(join(folder, '.moult'));
   for (const [path, text] of Object.entries(files)) {
     await mkdir(dirname(join(folder, path)), { recursive: true });
@@ -58,6 +59,22 @@ export async function init(invocation: DefinedInvocation, service: string | unde
       lines: [],
       next: describeStep(`${variable(invocation.environment, 'MOULT_COMMAND') ?? 'npx moult'} rehearse`),
     });
+}
+
+/** Warns if Moult's tests have never run the version. A service that the project describes itself gets no warning. */
+async function warnOfUntestedVersion(
+  { services }: DefinedInvocation,
+  added: ClusterDefinition | undefined,
+): Promise<void> {
+  if (added === undefined) return;
+  const { name, version } = added.service;
+  const { testedVersions = [] } = (await services.find((one) => one.name === name)?.images?.()) ?? {};
+  const newest = testedVersions.at(-1);
+  // A suffix such as `+upgrading` selects a mode of the same release.
+  if (newest === undefined || testedVersions.includes(version.replace(/\+.*/, ''))) return;
+  say(
+    `warning: ${name} ${version} has never run in Moult's tests, so rehearse it first. The newest tested version is ${newest}.`,
+  );
 }
 
 /** The project's environments. Empty if its configuration is missing or invalid, because the workflows may be written first. */

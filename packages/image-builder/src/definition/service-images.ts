@@ -30,8 +30,6 @@ export interface ServiceImageRequest {
 
 /** The support status of a release series. */
 interface SeriesStatus {
-  /** Whether Moult's tests have run a server of this series. */
-  readonly ran: boolean;
   /** The last day of the publisher's support (`YYYY-MM-DD`), or `past` if it has ended on an unknown day. Omit if none is announced. */
   readonly endOfLife?: string;
 }
@@ -50,6 +48,8 @@ interface ProductionSize {
 export interface ServiceImages {
   /** The version that `moult init` writes. */
   readonly defaultVersion: string;
+  /** The versions whose servers have run in Moult's tests, oldest first. Omit it for a recipe that Moult does not ship. */
+  readonly testedVersions?: readonly string[];
   /** The optional keys of a request that the recipe supports. A definition with any other is refused. */
   readonly supports?: readonly ('debian' | 'extensions' | 'source' | 'upgradeFrom')[];
   /** Release series by version prefix, such as `3.6` or `17`. A series that is not listed has never run. */

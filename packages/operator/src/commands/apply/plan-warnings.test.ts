@@ -16,7 +16,8 @@ import { readProvisionedChange } from './provisioned-change.js';
 
 const images: ServiceImages = {
   defaultVersion: '3.6.1',
-  series: { '3.4': { ran: true, endOfLife: '2026-06-01' }, '3.6': { ran: true, endOfLife: '2026-06-02' } },
+  testedVersions: ['3.4.23', '3.6.0'],
+  series: { '3.4': { endOfLife: '2026-06-01' }, '3.6': { endOfLife: '2026-06-02' }, '3.7': {} },
   production: { instanceType: 'm7i.large', volumeGiB: 40, minMemoryGiB: 8, minVolumeGiB: 8 },
   problems: () => [],
   warnings: ({ settings }) => Object.keys(settings),
@@ -61,6 +62,7 @@ async function warn(
 test('a series is named after its last day of support, or if it never ran', async () => {
   expect(await warn(define())).toBe('');
   expect(await warn(define('3.4.23'))).toContain('end of life on 2026-06-01');
+  expect(await warn(define('3.7.0'))).toContain('has never run');
   expect(await warn(define('3.60.0'))).toContain('has never run');
 });
 

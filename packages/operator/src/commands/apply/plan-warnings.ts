@@ -30,13 +30,14 @@ export async function readPlanWarnings(
 }
 
 function seriesWarnings(
-  { series }: ServiceImages,
+  { series, testedVersions = [] }: ServiceImages,
   { name, version }: ResolvedCluster['service'],
   now: Date,
 ): readonly string[] {
   if (series === undefined) return [];
   const found = Object.entries(series).find(([prefix]) => version.startsWith(`${prefix}.`));
-  const { ran = false, endOfLife } = found?.[1] ?? {};
+  const endOfLife = found?.[1].endOfLife;
+  const ran = found !== undefined && testedVersions.some((one) => one.startsWith(`${found[0]}.`));
   const subject = `The release series of ${name} ${version}`;
   const hasEnded =
     endOfLife === 'past' || (endOfLife !== undefined && endOfLife < now.toISOString().slice(0, 10));

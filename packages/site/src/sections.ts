@@ -1,6 +1,6 @@
 /** The sections of the site's menu, in order. A page belongs to the first one that matches its path. */
 export const sections: readonly (readonly [title: string, paths: RegExp])[] = [
-  ['Start', /^docs\/(tutorial|concepts|troubleshooting)\.md$/],
+  ['Start', /^docs\/(index|tutorial|concepts|troubleshooting|guides\/everyday-tasks)\.md$/],
   ['Evaluation', /^docs\/[^/]+$/],
   ['Guides', /^docs\/guides\//],
   ['Services', /^docs\/services\//],

@@ -9,8 +9,7 @@ export function adaptToService({
   rules: { traits },
 }: Target & Pick<PlanRequest, 'rules'>): Target {
   // The operator, or the journal of an earlier run, may give a version with its suffix.
-  const plain = (version: string): string =>
-    traits.plainVersions === true ? (/^v?(\d+\.\d+\.\d+)/.exec(version)?.[1] ?? version) : version;
+  const plain = (version: string): string => toPlannedVersion(traits, version);
   return {
     release: {
       ...release,
@@ -19,6 +18,14 @@ export function adaptToService({
     },
     nodeTargets: nodeTargets.map((one) => ({ ...one, serviceVersion: plain(one.serviceVersion) })),
   };
+}
+
+/** A version as a plan has it: without its prefix and suffix, if the service compares versions that way. Pure. */
+export function toPlannedVersion(
+  { plainVersions }: { readonly plainVersions?: true },
+  version: string,
+): string {
+  return plainVersions === true ? (/^v?(\d+\.\d+\.\d+)/.exec(version)?.[1] ?? version) : version;
 }
 
 /** An observation or a call makes up to three queries in sequence. Slow queries also load the members, so they are sent less often. */

@@ -4,6 +4,7 @@ import { CommandFailed } from '@moult/service';
 import { reasonPlaceholder } from '../messages/command-hints.js';
 import { createDecline } from '../messages/outcome.js';
 import { findUnreportedRestart } from '../state/reported-restart.js';
+import { toPlannedVersion } from './adapt-to-service.js';
 import { admitVersion, decideAction } from './admit-action.js';
 import type { Confirm } from './confirm-write-loss.js';
 import { knownNodes } from './known-nodes.js';
@@ -65,11 +66,10 @@ export async function restartCluster(
 function isSameRestart(plan: Plan | null, { nodes, options, serviceVersion }: Restart): boolean {
   const { reboot, script, expectsVersion } = plan?.inPlace ?? {};
   const planned = plan?.moves.map(({ node }) => node) ?? [];
-  // A plan may have the version without its prefix and suffix.
   const isSameVersion =
     serviceVersion === undefined
       ? expectsVersion !== true
-      : serviceVersion.includes(plan?.serviceVersion ?? '');
+      : toPlannedVersion(plan?.service ?? {}, serviceVersion) === plan?.serviceVersion;
   return (
     reboot === options.reboot &&
     script === options.script &&

@@ -99,7 +99,7 @@ export function planUpgrade(given: PlanRequest): Planned {
     moves,
     skipped,
     ...shape,
-    cautions: [conversion?.says ?? [], cautions, warnOfUnproved(rules.traits, intent)].flat(),
+    cautions: [conversion?.says ?? [], cautions, warnOfUnproved(rules.traits, intent, strategy)].flat(),
     ...optionalFields(request, conversion),
     ...(spares.length > 0 && { spares }),
     ...acceptanceOf(request),

@@ -25,7 +25,7 @@ export function groupNotReady(request: Request): readonly Refusal[] {
     group === undefined || !hasLeader(rules.traits)
       ? ['the strategy needs an Auto Scaling group, and a service with a leader']
       : [...listGroupProblems(request, group), ...listMemberProblems(request)];
-  return reasons.map((because) => ({ kind: 'group-refused', because }));
+  return reasons.length === 0 ? [] : [{ kind: 'group-refused', because: reasons.join('; ') }];
 }
 
 function listGroupProblems({ release, states }: Request, group: ObservedScalingGroup): readonly string[] {

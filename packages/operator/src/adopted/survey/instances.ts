@@ -142,7 +142,7 @@ function owners({ tags }: InstanceSurvey): readonly Finding[] {
           {
             kind: 'warning',
             says: `the Auto Scaling group ${group} would replace the instance while it reboots; a run suspends that.`,
-            next: 'Instances that the group launches later get its launch template’s image and an empty data directory. After an upgrade, give the template the new image and a data volume, without an instance refresh.',
+            next: 'Instances that the group launches later get its launch template’s image and an empty data directory. After an upgrade with --image, give the template the new image and a data volume, without an instance refresh.',
           } as const,
         ]),
     ...(stack === undefined

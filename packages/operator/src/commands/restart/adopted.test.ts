@@ -80,6 +80,9 @@ test('a script is stored until its run ends, and another script does not resume 
   operator.onStep = () => undefined;
   expect(operator.account.store.objects.get(scriptKey)).toBe(scripted.run);
   expect((await operator.run('restart', { ...scripted, run: 'false' })).reasons).toEqual(['under-way']);
+  expect((await operator.run('restart', { ...scripted, serviceVersion: '10' })).reasons).toEqual([
+    'under-way',
+  ]);
   expect(await operator.run('restart', { ...scripted, run: 'true\r\n' })).toMatchObject(done);
   expect([count('scripts'), operator.account.store.objects.has(scriptKey)]).toEqual([[1, 1, 1], false]);
 });

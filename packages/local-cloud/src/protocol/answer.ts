@@ -1,7 +1,7 @@
 import type { ApiError } from './error.js';
 import { xmlText } from './xml-text.js';
 
-/** A value in an XML response. `undefined` members are omitted, and lists are wrapped by {@link items}. */
+/** A value in an XML response. `undefined` members are omitted, and lists are wrapped by `items`. */
 export type Xml = string | number | boolean | undefined | XmlNode | readonly (XmlNode | string)[];
 
 /** One XML element's members. */

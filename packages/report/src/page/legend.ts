@@ -15,8 +15,11 @@ const stages: readonly (readonly [phases: readonly [Phase, ...Phase[]], label: s
   [['prepare', 'retire', 'cluster'], 'other steps'],
 ];
 
-/** A restart moves nothing. */
-const restarting = 'stop, and any snapshot and script';
+/** The labels of the phase `fence` for the strategies that move nothing. */
+const withoutMove: Partial<Record<RunReport['plan']['strategy'], string>> = {
+  restart: 'stop, and any snapshot and script',
+  group: 'remove a member',
+};
 
 const writes: readonly Item[] = [
   ['rate acknowledged', 'acknowledged'],
@@ -32,7 +35,7 @@ export function legend({ timeline, quorum, traffic, plan }: RunReport): Markup {
     .filter(([phases]) => phases.some((phase) => used.has(phase)))
     .map(([[phase], label]): Item => [
       `span ${phase}`,
-      plan.strategy === 'restart' && phase === 'fence' ? restarting : label,
+      phase === 'fence' ? (withoutMove[plan.strategy] ?? label) : label,
     ]);
   if (quorum !== null) lanes.push(['out', memberWords({ quorum }).out]);
   return html`${row('Nodes', lanes)}${row('Writes', traffic === null ? [] : writes)}`;

@@ -47,7 +47,7 @@ jobs:
   machines:
     if: github.event_name == 'push'
     runs-on: ubuntu-24.04
-    # The parts e2e and releases take hours on two cores: see docs/benchmarks.md.
+    # The parts e2e and releases take hours on two cores.
     timeout-minutes: 360
     strategy:
       fail-fast: false

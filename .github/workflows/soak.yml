@@ -10,7 +10,7 @@ concurrency: soak
 jobs:
   soak:
     runs-on: ubuntu-24.04
-    # The maximum on GitHub's runners. Split a part that approaches it: docs/benchmarks.md has the times.
+    # The maximum on GitHub's runners. Split a part that approaches it.
     timeout-minutes: 360
     strategy:
       fail-fast: false

@@ -1,11 +1,8 @@
-import { readFile, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
-import { defaultRehearsal, quorumScenarios, toolEnvironment, workspace } from '@moult/rehearsal';
+import { defaultRehearsal, quorumScenarios } from '@moult/rehearsal';
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { execa } from 'execa';
 import type { CampaignRun } from './outcome.js';
 import { runRehearsal } from './run-rehearsal.js';
-import { withCampaignRow } from './table.js';
+import { type CampaignRow, formatCampaign } from './table.js';
 
 interface Flags {
   readonly service: string;
@@ -25,9 +22,7 @@ const names = quorumScenarios.map(({ name }) => name);
 const profiles = ['fast', 'ec2'];
 
 const flags: Flags = new Command('campaign')
-  .description(
-    'rehearses every scenario in both latency profiles, and replaces its row in docs/benchmarks.md',
-  )
+  .description('rehearses every scenario in both latency profiles, and prints a table of the results')
   .option('--service <name>', 'service of the cluster', defaultRehearsal)
   .addOption(new Option('--only <names...>', 'only these scenarios').choices(names).default(names, 'all'))
   .addOption(
@@ -40,12 +35,7 @@ const flags: Flags = new Command('campaign')
   .parse()
   .opts();
 
-const { stdout: commit } = await execa('git', ['describe', '--always', '--dirty', '--exclude=*'], {
-  cwd: workspace,
-  env: toolEnvironment(process.env),
-  extendEnv: false,
-});
-
+const results: CampaignRow[] = [];
 let red = 0;
 for (const profile of flags.latency) {
   for (const scenario of flags.only) {
@@ -58,10 +48,9 @@ for (const profile of flags.latency) {
       );
       runs.push(run);
     }
-    const document = join(workspace, 'docs/benchmarks.md');
-    const story = { service: flags.service, scenario, profile, seed: flags.seed, commit };
-    await writeFile(document, withCampaignRow(await readFile(document, 'utf8'), story, runs));
+    results.push({ service: flags.service, scenario, profile, seed: flags.seed, runs });
   }
 }
+process.stdout.write(`${formatCampaign(results)}\n`);
 process.stderr.write(red === 0 ? 'all passed\n' : `${String(red)} did not pass\n`);
 process.exitCode = red === 0 ? 0 : 1;

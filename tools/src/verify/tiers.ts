@@ -108,6 +108,7 @@ export const soakParts: Parts = {
   maintenance: [
     'e2e/src/monitoring/',
     'e2e/src/own-cluster/closed-window.',
+    'e2e/src/own-cluster/leave.',
     'e2e/src/own-cluster/logical-slots.',
     'e2e/src/own-cluster/output-plugins.',
     'e2e/src/own-cluster/resize.',

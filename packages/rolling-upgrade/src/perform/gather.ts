@@ -64,7 +64,10 @@ export async function gather(
 }
 
 /** A group's successor has no planned volume, even if it has the name of a former node. */
-function listMembers({ strategy, nodes }: ObservationTarget, names: readonly string[]): readonly Pick<NodeSpec, 'name' | 'volume'>[] {
+function listMembers(
+  { strategy, nodes }: ObservationTarget,
+  names: readonly string[],
+): readonly Pick<NodeSpec, 'name' | 'volume'>[] {
   const volumes = new Map(strategy === 'group' ? [] : nodes.map(({ name, volume }) => [name, volume]));
   return names.map((name) => ({ name, volume: volumes.get(name) ?? '' }));
 }

@@ -74,12 +74,7 @@ export const productionInvariants: readonly DataInvariant[] = [
         '',
         'is not upgraded',
       ),
-      adopted(
-        'an adopted upgrade is checked',
-        'refuseDamage(session, planned);',
-        ';',
-        'adopted',
-      ),
+      adopted('an adopted upgrade is checked', 'refuseDamage(session, planned);', ';', 'adopted'),
     ],
   },
   {

@@ -39,7 +39,10 @@ export function successorFits(here: NodeSite): Verdict {
   if (instance?.machine === undefined) return notYet(on, `the group does not list the successor ${id}`);
   const listed = successorListed(here);
   if (listed.kind === 'no') return listed;
-  return judgeSource(here, `${id} was launched from`, { source: instance.source, image: instance.machine.image });
+  return judgeSource(here, `${id} was launched from`, {
+    source: instance.source,
+    image: instance.machine.image,
+  });
 }
 
 /** Gate: the successor's member has reported a name that no other member has. */

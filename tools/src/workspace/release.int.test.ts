@@ -50,16 +50,16 @@ afterAll(async () => {
 describe('nx release', () => {
   // Change a package without dependents, because dependents get new versions too. The bundle contains every package, so it always gets one.
   test('gives a new version, a changelog and a tag to the changed package and the bundle, and to no other', async () => {
-    await scratch.write('packages/history-checker/src/released.ts', 'export {};\n');
-    await scratch.commit('feat(history-checker): something new to release');
+    await scratch.write('infra/setup/src/released.ts', 'export {};\n');
+    await scratch.commit('feat(infra-setup): something new to release');
     await succeeds('nx', ['release', '--skip-publish']);
 
     const after = await publicPackages();
     const changed = [...after].filter(([project, { version }]) => version !== before.get(project)?.version);
-    expect(changed.map(([project]) => project).sort()).toEqual(['history-checker', 'moult']);
+    expect(changed.map(([project]) => project).sort()).toEqual(['infra-setup', 'moult']);
     const tags = changed.map(([project, { version }]) => `${project}@${version}`);
     expect((await git('tag', '--points-at', 'HEAD')).split('\n')).toEqual(tags.sort());
-    expect(await scratch.read('packages/history-checker/CHANGELOG.md')).toContain('something new to release');
+    expect(await scratch.read('infra/setup/CHANGELOG.md')).toContain('something new to release');
   });
 
   test('builds each public package before it publishes it', async () => {
@@ -72,7 +72,7 @@ describe('nx release', () => {
 
   test('publishes every public package', async () => {
     await writeFile(join(scratch.root, '.npmrc'), registry.npmrc, { flag: 'a' });
-    await succeeds('nx', ['run-many', '--target=build', '--projects=history-checker,moult']);
+    await succeeds('nx', ['run-many', '--target=build', '--projects=infra-setup,moult']);
     await publish('--first-release');
     for (const { name, version } of (await publicPackages()).values()) {
       const answer = await fetch(`${registry.url}/${name.replace('/', '%2f')}/${version}`);
